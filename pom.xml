@@ -52,10 +52,10 @@
     <!-- The gate's tests are over before the second compiler has earned what it takes. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jvm.args>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Two classes of a module run at a time; one where a second JVM would cost more than it saves. -->
-    <test.forks>2</test.forks>
+    <!-- The tier that runs, and the tags that it leaves out. The profiles below name the others. -->
+    <tier>first</tier>
+    <excludedGroups>gate | release | soak</excludedGroups>
     <test.limit>10 m</test.limit>
-    <test.fork.seconds>4200</test.fork.seconds>
     <jackson.version>2.23.1</jackson.version>
     <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
@@ -407,6 +407,11 @@
         <version>${junit.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.junit.jupiter</groupId>
+        <artifactId>junit-jupiter-params</artifactId>
+        <version>${junit.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.junit.platform</groupId>
         <artifactId>junit-platform-launcher</artifactId>
         <version>${junit.version}</version>
@@ -501,22 +506,17 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <forkCount>${test.forks}</forkCount>
-            <reuseForks>true</reuseForks>
-            <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
-            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 ${test.jvm.args}</argLine>
+            <argLine>-Xmx3g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*IT.java</include>
             </includes>
-            <properties>
-              <configurationParameters>
-                junit.jupiter.execution.timeout.default = ${test.limit}
-              </configurationParameters>
-            </properties>
+            <systemPropertiesFile>${maven.multiModuleProjectDirectory}/tests/junit.properties</systemPropertiesFile>
             <systemPropertyVariables>
               <fireweed.root>${maven.multiModuleProjectDirectory}</fireweed.root>
+              <tier>${tier}</tier>
+              <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -671,6 +671,17 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
@@ -715,17 +726,70 @@
       </properties>
     </profile>
     <profile>
-      <id>slow</id>
+      <!-- -Dgroups=undo runs an area in the release tier, unless -Dtier names another. -->
+      <id>area</id>
       <activation>
         <property>
-          <name>slow</name>
-          <value>true</value>
+          <name>groups</name>
         </property>
       </activation>
       <properties>
+        <tier>release</tier>
+        <excludedGroups>soak</excludedGroups>
+        <test.jvm.args></test.jvm.args>
+        <test.limit>45 m</test.limit>
+      </properties>
+    </profile>
+    <profile>
+      <id>first</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>first</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>gate | release | soak</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>gate</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>gate</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>(release &amp; !sample) | soak</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>release</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>soak</excludedGroups>
+        <test.jvm.args></test.jvm.args>
+        <test.limit>45 m</test.limit>
+      </properties>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>soak</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>none()</excludedGroups>
         <test.jvm.args></test.jvm.args>
         <test.limit>3 h</test.limit>
-        <test.fork.seconds>43200</test.fork.seconds>
       </properties>
     </profile>
     <profile>

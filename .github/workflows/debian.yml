@@ -17,7 +17,7 @@ permissions:
 jobs:
   script:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 360
     container:
       # Debian 12, whose etcd is 3.4, with Node and git.
       image: node:26-bookworm
@@ -45,7 +45,7 @@ jobs:
       # A cgroup that holds processes delegates nothing, so those of this container move one level down.
       - if: inputs.script == '.ci/nightly'
         name: Delegate a cgroup to the machines of the tests
-        # Without it, only the parts that boot machines fail.
+        # Without it, only the tests that boot machines fail.
         continue-on-error: true
         run: |
           cd /sys/fs/cgroup

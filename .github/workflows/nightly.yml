@@ -9,27 +9,33 @@ permissions:
   contents: read
 
 jobs:
-  list:
-    runs-on: ubuntu-24.04
-    outputs:
-      parts: ${{ steps.list.outputs.parts }}
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - id: list
-        run: echo "parts=$(.ci/nightly --list)" >>"$GITHUB_OUTPUT"
-
-  part:
-    needs: list
+  soak:
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(needs.list.outputs.parts) }}
+        area:
+          - rules
+          - formats
+          - server
+          - durability
+          - cluster
+          - tools
+          - stores
+          - backup
+          - restore
+          - undo
+          - recovery
+          - guards
+          - operation
+          - manual
+          - packages
+          - rollout
+          - kubeadm
+          - chart
     uses: ./.github/workflows/debian.yml
     with:
       script: .ci/nightly
-      argument: ${{ matrix.part }}
+      argument: ${{ matrix.area }}
 
   fuzz:
     uses: ./.github/workflows/debian.yml

@@ -13,14 +13,14 @@ jobs:
     with:
       script: .ci/run
 
-  data:
+  scenarios:
     uses: ./.github/workflows/debian.yml
     with:
       script: .ci/nightly
-      argument: data
+      argument: release
 
   packages:
-    needs: [gate, data]
+    needs: [gate, scenarios]
     uses: ./.github/workflows/debian.yml
     with:
       script: .ci/release

@@ -12,7 +12,6 @@
   <name>fireweed-api</name>
   <description>etcd's protobuf messages and gRPC stubs</description>
   <properties>
-    <test.forks>1</test.forks>
     <!-- Generated or foreign sources are compiled here; javac cannot leave them out of its lint. -->
     <lint.arg>-Xlint:none</lint.arg>
     <werror.arg>-nowarn</werror.arg>

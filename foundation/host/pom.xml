@@ -11,9 +11,6 @@
   <packaging>jar</packaging>
   <name>fireweed-host</name>
   <description>What tools need of their machine: waiting, progress, room; examining a db</description>
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>

@@ -11,9 +11,6 @@
   <packaging>jar</packaging>
   <name>fireweed-net</name>
   <description>Ports, HTTP, metrics, TLS and dialling</description>
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>

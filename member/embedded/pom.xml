@@ -11,9 +11,6 @@
   <packaging>jar</packaging>
   <name>fireweed-embedded</name>
   <description>etcd inside a JVM test: one jar without dependencies</description>
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
   <!-- Optional, so that none reaches a user: what is needed of them is inside the jar. -->
   <dependencies>
     <dependency>

@@ -11,9 +11,6 @@
   <packaging>jar</packaging>
   <name>fireweed-raft</name>
   <description>The consensus core: a pure state machine that speaks etcd's raft</description>
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>

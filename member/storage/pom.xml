@@ -11,9 +11,6 @@
   <packaging>jar</packaging>
   <name>fireweed-storage</name>
   <description>The deterministic state machine: MVCC, leases, auth, membership, the Applier</description>
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>

@@ -12,8 +12,6 @@
   <name>fireweed-testkit</name>
   <description>Test material that needs the formats or a restore: generated databases, drills</description>
   <properties>
-    <!-- A member that restarts needs its port again, which a test beside it could be given. -->
-    <test.forks>1</test.forks>
     <!-- Its simulations take half the time with the second compiler. -->
     <test.jvm.args></test.jvm.args>
   </properties>

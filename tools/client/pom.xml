@@ -11,9 +11,6 @@
   <packaging>jar</packaging>
   <name>fireweed-client</name>
   <description>A small client over the etcd API</description>
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>

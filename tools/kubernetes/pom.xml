@@ -12,7 +12,6 @@
   <name>fireweed-kubernetes</name>
   <description>The keys and values of Kubernetes, and kubeadm's files; no network</description>
   <properties>
-    <test.forks>1</test.forks>
     <!-- docs/internals/tool-details.md names this version. -->
     <kubernetes.proto.version>27.0.1</kubernetes.proto.version>
     <kubernetes.jars>${project.build.directory}/descriptors</kubernetes.jars>

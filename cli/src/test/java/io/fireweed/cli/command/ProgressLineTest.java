@@ -9,8 +9,10 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class ProgressLineTest {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
   private final PrintStream stream = new PrintStream(shown, true, UTF_8);

@@ -3,8 +3,10 @@ package io.fireweed.cli.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class LoggedArgumentsTest {
   @Test
   void theLoginForDiscoveryStaysOutOfTheLog() {

@@ -7,17 +7,18 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `cluster-health` beside that of Go's 3.4 under `ETCDCTL_API=2`.
-@Slow
+@Tag("tools")
+@Tag("release")
 class ClusterHealthIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Map<String, String> OLD = Map.of("ETCDCTL_API", "2");

@@ -7,7 +7,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,17 +16,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Ways to reach a member: TLS with certificates made by openssl, sockets, limits.
+@Tag("tools")
+@Tag("gate")
 class ConnectionIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @TempDir Path temporary;
 
   @Test
-  @Slow
+  @Tag("release")
   void keysOfEveryFormOpenAMutualTlsConnectionAsGoDoes() throws IOException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     Path ca = certificates();

@@ -12,17 +12,18 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command that cures NOSPACE, in a cluster with a learner and a login.
-@Slow
+@Tag("tools")
+@Tag("release")
 class LearnerDefragIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final long QUOTA_BYTES = 3_000_000;

@@ -7,8 +7,10 @@ import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.api.rpc.MemberAddResponse;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class MemberAdviceTest {
   private static final Member OLD =
       Member.newBuilder()

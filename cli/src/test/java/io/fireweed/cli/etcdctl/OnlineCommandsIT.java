@@ -6,7 +6,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,22 +16,25 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Our online commands beside Go's: each command runs once with each program, both on servers that
 /// have seen the same commands; output, exit code and the text of the error must be equal.
+@Tag("tools")
+@Tag("gate")
 class OnlineCommandsIT {
   @TempDir Path temporary;
 
   @Test
-  @Slow
+  @Tag("release")
   void everyCommandAnswersAs34Does() {
     compare(EtcdPrograms.assume("3.4"), List.of());
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void everyCommandAnswersAs35Does() {
     compare(EtcdPrograms.assume("3.5"), TypedCalls.COMMANDS_OF_35);
   }
@@ -73,14 +75,14 @@ class OnlineCommandsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void transactionsAnswerAs34Does() throws IOException {
     compareTransactions(
         EtcdPrograms.assume("3.4"), List.of("simple", "fields"), TypedCalls.TRANSACTIONS);
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void transactionsAnswerAs35Does() throws IOException {
     List<String> inputs = new ArrayList<>(TypedCalls.TRANSACTIONS);
     inputs.add(TypedCalls.WITH_QUOTES);
@@ -225,7 +227,7 @@ class OnlineCommandsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void endpointsAndMembersAreToldAs35Does() {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {

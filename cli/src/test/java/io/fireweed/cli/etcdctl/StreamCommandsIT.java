@@ -7,7 +7,6 @@ import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,11 +14,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that go on until they are ended, beside Go's on the same real etcd.
-@Slow
+@Tag("tools")
+@Tag("release")
 class StreamCommandsIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +17,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One tour through everything a client asks of a member, taken by Go's `etcdctl` and by ours, on
 /// our member and on a real etcd: the same answers everywhere.
-@Slow
+@Tag("tools")
+@Tag("release")
 class TourIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

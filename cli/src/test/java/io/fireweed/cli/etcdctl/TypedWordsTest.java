@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.Compare;
 import io.fireweed.cli.command.CommandFailure;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What is typed, without a server.
+@Tag("tools")
 class TypedWordsTest {
   @Test
   void theEndOfAPrefixIsItsLastByteRaised() {

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Our offline commands beside the installed ones: output, exit code and the text of the error.
+@Tag("tools")
 class OfflineToolsGoldenTest {
   private static final String ADVERTISE = "--initial-advertise-peer-urls=";
   private static final String CLUSTER = "--initial-cluster=";

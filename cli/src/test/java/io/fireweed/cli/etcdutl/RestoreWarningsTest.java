@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `etcdutl snapshot restore` says of a restore that works and may still disappoint.
+@Tag("tools")
 class RestoreWarningsTest {
   @TempDir Path scratch;
   private Path db;

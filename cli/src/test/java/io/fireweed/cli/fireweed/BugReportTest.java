@@ -3,7 +3,6 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.restore.repository.KitText;
 import io.fireweed.settings.ShownSettings;
 import io.fireweed.setup.kit.RecoveryKit;
@@ -12,15 +11,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("restore")
+@Execution(ExecutionMode.CONCURRENT)
 class BugReportTest {
   @TempDir Path folder;
 
-  @Slow
+  @Tag("release")
   @Test
   void noPlantedSecretIsInTheReport() throws IOException {
     Path kit = folder.resolve("kit");

@@ -9,7 +9,6 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.store.open.Stores;
 import io.fireweed.testkit.played.PlayedCluster;
 import io.fireweed.testkit.played.PlayedMachine;
@@ -24,10 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// `fireweed changes` on histories that are made for one case each.
+@Tag("undo")
+@Execution(ExecutionMode.CONCURRENT)
 class ChangesVerbTest {
   private static final String SHOP = "/registry/namespaces/shop";
   private static final String WEB = "/registry/deployments/shop/web";
@@ -450,7 +454,7 @@ class ChangesVerbTest {
   }
 
   /// Each is a line of its own, or all are one; neither is held in the heap.
-  @Slow
+  @Tag("release")
   @Test
   void aMillionDeletionsFitASmallHeap() throws IOException {
     int count = 500_000;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.fault.Code;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class CodesTest {
   @Test
   void anErrorNamesItsCauseInTextAndInJson(@TempDir Path empty) {

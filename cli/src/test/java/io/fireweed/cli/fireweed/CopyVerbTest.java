@@ -6,7 +6,6 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.Cloud;
 import io.fireweed.fixtures.FaultyProxy;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.Code;
 import io.fireweed.store.ObjectStore;
@@ -18,12 +17,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("restore")
+@Execution(ExecutionMode.CONCURRENT)
 class CopyVerbTest {
   @TempDir Path folder;
 
@@ -97,7 +101,7 @@ class CopyVerbTest {
     run("copy -c ~/copy.yaml").requireExit(0);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aDeletedBucketRaisesTheAlarmAndAMistypedOneDoesNot() throws IOException {
     begin();
@@ -127,7 +131,7 @@ class CopyVerbTest {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void refusedAccessToTheRecordsOfACopyIsAnAlarm() throws IOException {
     begin();

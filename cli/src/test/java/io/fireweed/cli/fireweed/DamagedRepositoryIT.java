@@ -21,8 +21,11 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Whatever happens to an object, a point has the keys that the cluster had, or says what it lacks.
 ///
 /// Machine `a` has bases at 4 and 13, witnesses at 4, 10, 13 and 16, and reaches 19.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class DamagedRepositoryIT {
   private static final Keys.Pair PAIR = Keys.newPair();
   private static final Map<String, BackedUp> SOUND = new TreeMap<>();

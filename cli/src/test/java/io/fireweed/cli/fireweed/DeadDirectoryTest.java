@@ -8,11 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The data directory of a dead member where a verb wants a file: which state it stands for, and
 /// what is said of writes that only its log has.
+@Tag("restore")
+@Tag("gate")
 class DeadDirectoryTest {
   @TempDir Path scratch;
 

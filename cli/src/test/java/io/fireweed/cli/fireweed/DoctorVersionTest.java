@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.CrashedCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the doctor says of the cluster's version.
+@Tag("restore")
 class DoctorVersionTest {
   @TempDir Path scratch;
 

@@ -8,11 +8,13 @@ import io.fireweed.cli.command.FlagKind;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("restore")
 class DurationFlagsTest {
   @Test
   void everyFlagOfFireweedTakesWhatItsSettingsTake() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.RangeQuery;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -16,10 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Who can read the values in the files that `put-back` saves.
-@Slow
+@Tag("restore")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class EncryptedPlansIT extends BackupScene {
   private static final Bytes KEY = Bytes.ofUtf8("/password");
 

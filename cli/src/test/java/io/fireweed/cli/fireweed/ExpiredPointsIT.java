@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,11 +13,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// What the commands say of a repository in which the revisions 5 and 6 have expired, with a chain
 /// before them and a chain after them.
-@Slow
+@Tag("restore")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class ExpiredPointsIT extends BackupScene {
   private RecordedCluster etcd;
   private Instant lastBefore;

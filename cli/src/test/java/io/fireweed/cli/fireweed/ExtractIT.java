@@ -3,8 +3,8 @@ package io.fireweed.cli.fireweed;
 import static io.fireweed.cli.fireweed.BackedUp.field;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +12,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's tools restore what `fireweed extract` writes, and Go's etcd starts on that.
-@Slow
+@Tag("restore")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class ExtractIT extends BackupScene {
   private RecordedCluster restoredByGo(String release, Path snapshot, String name)
       throws IOException {
@@ -45,7 +49,7 @@ class ExtractIT extends BackupScene {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.5", "3.4"})
+  @EachRelease
   void aMomentOfARepositoryComesBackWithItsHash(String release) throws IOException {
     RecordedCluster old = start(release, plan, "old").write(3);
     repo.save(old, "a");
@@ -65,7 +69,7 @@ class ExtractIT extends BackupScene {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.5", "3.4"})
+  @EachRelease
   void aBumpEndsOldWatchesAndTheNextGoesBeyondIt(String release) throws IOException {
     RecordedCluster old = start(release, plan, "old").write(3);
     repo.save(old, "a");
@@ -91,7 +95,7 @@ class ExtractIT extends BackupScene {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.5", "3.4"})
+  @EachRelease
   void aNamespaceComesBackAloneWithTheLeaseThatHadEnded(String release) throws IOException {
     RecordedCluster old = start(release, plan, "old").addUser("ann").lease(9);
     long lease = old.client.grantLease(5, Duration.ofHours(2));

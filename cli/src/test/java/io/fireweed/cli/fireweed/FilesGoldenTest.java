@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Files beside the data in their format 1, which every later release must read. They were recorded
 /// by [FilesIT], and are never written anew.
+@Tag("restore")
 class FilesGoldenTest {
   @TempDir Path folder;
 

@@ -14,7 +14,6 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -31,10 +30,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Files beside the data: when they are saved, which belong to a point, and how they come back.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class FilesIT extends BackupScene {
   private Path etc;
   private Path key;
@@ -224,7 +229,7 @@ class FilesIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatWasNeverSavedSinceARestoreComesFromBeforeIt() throws IOException {
     repo.save(etcd, "a");
     RecordedCluster next = restored("latest", "next");
@@ -255,7 +260,7 @@ class FilesIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMachineThatMissedARestoreHasThoseFromBefore() throws IOException {
     repo.save(etcd, "a");
     repo.save(etcd, "b");

@@ -7,14 +7,17 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What Go's etcd allows, and starts on again, is healthy.
+@Tag("restore")
+@Tag("gate")
 class HealthyDirectoryIT {
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
   void oddUsersRolesLeasesAndMembersAreNoWarning(String release, @TempDir Path folder) {
     Path member = folder.resolve("member.etcd");
     try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume(release), member)) {

@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Asked;
 import io.fireweed.fixtures.PlayedServer.Reply;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `init` says about an Azure container whose blobs are immutable.
-@Slow
+@Tag("restore")
+@Tag("release")
 class ImmutableContainerTest {
   private final Map<String, byte[]> blobs = new ConcurrentSkipListMap<>();
 

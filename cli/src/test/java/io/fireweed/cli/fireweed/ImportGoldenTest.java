@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `import` of `v34-snapshot.db` and then `extract --bump 1000` wrote in format 1. Every later
 /// release must read these files, and they are never written anew.
+@Tag("restore")
 class ImportGoldenTest {
   @TempDir Path folder;
   private ObjectStore store;

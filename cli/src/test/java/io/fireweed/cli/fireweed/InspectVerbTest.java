@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class InspectVerbTest {
   private static final String WAL = "0000000000000000-0000000000000000.wal";
   private static final String SNAP = "member/snap/0000000000000001-0000000000000003.snap";

@@ -6,12 +6,18 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Directories of real members that were killed, after requests that leave the log ahead of the db.
 /// The members commit their db after each request.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class KilledDirectoryIT {
   @TempDir Path scratch;
 
@@ -45,7 +51,7 @@ class KilledDirectoryIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
   void aLogThatIsAheadByLeasesAndCompactionsIsNoReasonToStop(String release) {
     Path member =
         killedAfter(
@@ -65,7 +71,7 @@ class KilledDirectoryIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
   void deletesThatWereCompactedAreInTheRevision(String release) {
     Path member =
         killedAfter(

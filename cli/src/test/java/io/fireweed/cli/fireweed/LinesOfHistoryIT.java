@@ -6,7 +6,6 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +13,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A point is of one cluster's life, and never of another that was saved under the same name.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class LinesOfHistoryIT extends BackupScene {
   @ParameterizedTest
   @CsvSource({"a, a", "a, x", "a b c, a/new b/new c/new", "a b c, x y z"})
@@ -142,7 +147,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTimeOfALifeThatWasLeftBehindIsNotAnsweredByAnother() throws IOException {
     // Restores are dated by the real clock, and no backup of their clusters may seem older.
     repo.now = Instant.now().plus(Duration.ofHours(1));
@@ -185,7 +190,7 @@ class LinesOfHistoryIT extends BackupScene {
   /// The sites have one cluster id. Once the busier has compacted, no row can be compared.
   @ParameterizedTest
   @CsvSource({"b, 2", "b, 20", "a/clone, 2"})
-  @Slow
+  @Tag("release")
   void twoSitesWithOneNameStayApart(String machine, long compacted) throws IOException {
     RecordedCluster quiet = only("quiet").write(3);
     String history = repo.save(quiet, "a");
@@ -208,7 +213,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void clonesAndKilledRunsOnOneClusterAreOneLine() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     repo.save(etcd, "a");
@@ -245,7 +250,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCloneUnderItsOwnIdStaysAnotherLineWhenItsOldChainExpires() throws IOException {
     String history = repo.save(only("prod").write(3), "a");
     endClusters();
@@ -268,7 +273,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMonitorWithoutAnIdentityTellsACloneFromASecondMachineAtOnce() throws IOException {
     repo.encrypted(Keys.newPair());
     repo.save(only("prod").write(3), "a");

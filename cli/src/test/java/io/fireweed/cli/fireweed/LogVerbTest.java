@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `fireweed log` of a repository, and of objects by their names.
+@Tag("undo")
 class LogVerbTest {
   private static final String WEB = "/registry/deployments/shop/web";
 

@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `ls`, `get` and `diff` on the objects of Kubernetes.
+@Tag("undo")
 class ObjectVerbsTest {
   private static final String WEB = "/registry/deployments/shop/web";
   private static final String TILL = "/registry/secrets/shop/till";

@@ -10,7 +10,6 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.cli.fireweed.BackedUp.Due;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
@@ -18,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Commands and the page reach the chains that their first list has skipped.
-@Slow
+@Tag("restore")
+@Tag("release")
 class OldChainsIT extends BackupScene {
   /// Saves a segment and a base, whose serial is then raised as if two days of runs lay between.
   private void saveLongChain(RecordedCluster etcd) throws IOException {

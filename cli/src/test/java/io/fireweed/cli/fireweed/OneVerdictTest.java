@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What `verify` calls damaged no verb answers from as if it were sound: every verb that reads a
 /// file against every kind of damage that the pages alone do not show.
+@Tag("restore")
+@Tag("gate")
 class OneVerdictTest {
   private static final int DAMAGED = 3;
   private static final Revision WRITTEN = Revision.of(12);

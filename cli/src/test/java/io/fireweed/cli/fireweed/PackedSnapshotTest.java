@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Somebody packs a snapshot, and somebody else needs it.
+@Tag("restore")
 class PackedSnapshotTest {
   private static final byte[] SNAPSHOT = Fixtures.bytes("v34-snapshot.db");
 

@@ -26,9 +26,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// What the page is told is what the cluster had, and what the command line says of it.
+@Tag("undo")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class PageServerIT extends BackupScene {
   @Test
   void everyMomentHasTheKeysAndTheWorthThatARestoreWouldGive() throws IOException {

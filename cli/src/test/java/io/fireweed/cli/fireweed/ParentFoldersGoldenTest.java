@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Recorded sets of files, with and without the folders above them. [FilesIT] records them.
+@Tag("restore")
 class ParentFoldersGoldenTest {
   @TempDir Path folder;
 

@@ -9,9 +9,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Users change without a revision, and a pin or a time keeps those that it had.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class PinnedUsersIT extends BackupScene {
   private List<String> usersAt(String point, String name) throws IOException {
     repo.restore(point, plan, folder.resolve(name), "--format=3.4", "--users=then").requireExit(0);

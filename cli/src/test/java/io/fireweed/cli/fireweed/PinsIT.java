@@ -10,7 +10,6 @@ import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.restore.point.Pinning;
 import io.fireweed.restore.point.ScratchFolders;
 import io.fireweed.restore.repository.OpenRepository;
@@ -31,11 +30,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed pin`, and what retention makes of a pin.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class PinsIT extends TickScene {
   private FireweedRun expire(String... more) {
     return repo.run(
@@ -81,7 +86,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aHistoryThatAPlanNeedsIsOnlyThinnedOut() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     String history = repo.save(etcd, "a");
@@ -96,7 +101,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void monitoringNamesAWayOutForAClusterThatWasRemoved() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     repo.cluster = "gone";
@@ -119,7 +124,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aBackupWithTheClockAYearAheadEndsNoPin() throws IOException {
     repo.keep = Optional.of(new Keep(1, 0, 0, 0, 0, 0));
     RecordedCluster etcd = only("etcd").write(2);
@@ -160,7 +165,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anEndedPinGoesAsTheDryRunSays() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     repo.save(etcd, "a");
@@ -180,7 +185,7 @@ class PinsIT extends TickScene {
 
   @ParameterizedTest
   @ValueSource(longs = {5, 6})
-  @Slow
+  @Tag("release")
   void aPointInTheTicksOfADeadAgentBecomesASegment(long revision) throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     agent(etcd, "a").write(1, 2).close();
@@ -201,7 +206,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aPinWaitsForTheSegmentOfAnAgentThatLivesAndTakesItsName() throws IOException {
     // So that its head is fresh however long this takes.
     repo.now = repo.now.plusSeconds(7200);
@@ -215,7 +220,7 @@ class PinsIT extends TickScene {
 
   /// A listing can miss both a new segment and the ticks that it has replaced.
   @Test
-  @Slow
+  @Tag("release")
   void aPinGoesOnWaitingWhileItsRevisionIsNotListed() throws IOException {
     repo.now = repo.now.plusSeconds(7200);
     RecordedCluster etcd = only("etcd").write(2);
@@ -242,7 +247,7 @@ class PinsIT extends TickScene {
 
   /// As after `auth enable`, which ends the agent's watch.
   @Test
-  @Slow
+  @Tag("release")
   void aPinOfTheNewestPointTakesTheFullSnapshotThatHasSkippedIt() throws IOException {
     repo.now = repo.now.plusSeconds(7200);
     RecordedCluster etcd = only("etcd").write(2);
@@ -301,7 +306,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void encryptedTicksBecomeASegmentOnlyWithTheRecipients() throws IOException {
     Keys.Pair pair = Keys.newPair();
     repo.encrypted(pair);
@@ -325,7 +330,7 @@ class PinsIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void ticksOfALineThatWasRestoredBecomeNoSegment() throws IOException {
     RecordedCluster old = only("old").write(2);
     repo.save(old, "b");

@@ -3,7 +3,6 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +10,16 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A recovery kit that comes from a password manager, and never lies on a disk.
+@Tag("restore")
+@Execution(ExecutionMode.CONCURRENT)
 class PipedKitTest {
   @TempDir Path folder;
   private Path repository;
@@ -40,7 +44,7 @@ class PipedKitTest {
         .contains("standard input has no AGE-SECRET-KEY");
   }
 
-  @Slow
+  @Tag("release")
   @Test
   @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aPipeIsOpenedOnce() throws Exception {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proofs and checksums are read by every later release. The recorded file is never replaced.
 ///
 /// Three members of etcd 3.6.14 gave a base at revision 37, and were compacted at the deletions 39,
 /// 42 and 45, each of which lies inside a segment. The last revision is 46.
+@Tag("restore")
 class ProofsGoldenTest extends BackupScene {
   @BeforeEach
   void unpack() throws IOException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.restore.repository.KitText;
@@ -20,10 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// `fireweed rekey` beside the mistakes that an operator may make with it.
-@Slow
+@Tag("restore")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class RekeyIT extends BackupScene {
   private RecordedCluster etcd;
   private Path configuration;

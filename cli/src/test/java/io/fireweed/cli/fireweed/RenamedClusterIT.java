@@ -20,9 +20,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The newest point of a name is not the newest of its cluster, if that goes on under another.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class RenamedClusterIT extends BackupScene {
   private FireweedRun restore(String point, String cluster) {
     return repo.restore(point, plan, folder.resolve("unused"), "--dry-run", "--cluster=" + cluster);

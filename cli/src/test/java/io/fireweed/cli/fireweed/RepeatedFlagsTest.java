@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A flag that is given twice either uses both values, or says that it does not.
+@Tag("restore")
 class RepeatedFlagsTest {
   @TempDir Path folder;
 

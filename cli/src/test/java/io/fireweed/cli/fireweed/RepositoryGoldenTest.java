@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// It holds `plain` and `encrypted`, the throw-away identity `encrypted.kit`, and `expected.txt`:
 /// on each line a point, and the keys that the living cluster gave there.
+@Tag("restore")
 class RepositoryGoldenTest extends BackupScene {
   private void unpack(String kind) throws IOException {
     RecordedFiles.unpack("repository-1.zip", folder);
@@ -59,7 +61,7 @@ class RepositoryGoldenTest extends BackupScene {
   @CsvSource({"plain, removed", "encrypted, flipped"})
   void withoutOneObjectAPointIsTheSameOrFails(String kind, String mishap) throws IOException {
     unpack(kind);
-    for (Path file : repo.files(TestTier.isSlow() ? "^prod" : "^prod.*txt")) {
+    for (Path file : repo.files(TestTier.isSoak() ? "^prod" : "^prod.*txt")) {
       byte[] sound = Files.readAllBytes(file);
       Files.delete(file);
       if (mishap.equals("flipped")) {

@@ -20,7 +20,6 @@ import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
@@ -40,14 +39,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the verbs make of a repository with one history.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class RepositoryPointsIT extends BackupScene {
   @Test
-  @Slow
+  @Tag("release")
   void betweenWitnessesOnlyWhatNoCompactionHidIsProven() throws IOException {
     RecordedCluster etcd = start("3.5", ClusterPlan.of(3), "etcd");
     repo.save(etcd.write(3), "a");
@@ -250,7 +255,7 @@ class RepositoryPointsIT extends BackupScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void tenThousandSegmentsNeedLittleHeap() throws IOException {
     RecordedCluster etcd = only("etcd");
     repo.save(etcd, "a");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import java.io.IOException;
@@ -15,10 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// After a repository has moved, `init` gives a machine its saved files and the copier a new copy.
-@Slow
+@Tag("restore")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class RestoredInitIT extends BackupScene {
   private static final String OWN_SETTINGS =
       """

@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which revision a db stands at, and where a restored cluster begins.
+@Tag("restore")
 class RevisionsTest {
   private static final String MEMBERS = "a=http://127.0.0.1:2380";
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,12 +13,14 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real clusters of one member with the same URLs, and so with the same member id.
-@Slow
+@Tag("restore")
+@Tag("release")
 class SameUrlsIT {
   private final ClusterPlan plan = ClusterPlan.of(1);
 
@@ -82,7 +83,7 @@ class SameUrlsIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void twoClustersAreRefusedAndARestoredOneIsNot(boolean compacts) throws IOException {
-    programs = EtcdPrograms.find("3.6").orElseGet(() -> EtcdPrograms.assumeAny().getLast());
+    programs = EtcdPrograms.assumeAny().getLast();
     live("prod", 4, compacts);
     live("staging", 2, compacts);
     restore("prod-1", "restored");

@@ -7,7 +7,6 @@ import io.fireweed.api.rpc.DeleteRangeRequest;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,11 +15,17 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed changes` on what real agents and timers have saved of Go's etcd.
+@Tag("undo")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class SavedChangesIT extends TickScene {
   private List<ShownChange> changes(Object... flags) {
     return ShownChange.of(
@@ -56,7 +61,7 @@ class SavedChangesIT extends TickScene {
     FireweedRun.of("changes", repo.root).requireExit(4);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aPeriodThatEndsAtTheListedTimeOfAChangeHasThatChange() throws IOException {
     repo.now = repo.now.truncatedTo(ChronoUnit.SECONDS).plusMillis(400);
@@ -67,7 +72,7 @@ class SavedChangesIT extends TickScene {
     assertThat(revisions(changes("--until=" + listed))).containsExactly(2L, 3L, 4L);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void theEndOfALeaseIsHiddenAndAHoleIsTold() throws IOException {
     RecordedCluster etcd = only("etcd").lease(5);
@@ -91,7 +96,7 @@ class SavedChangesIT extends TickScene {
   }
 
   /// The TTL is known from a base, from a tick, or from the segment that has replaced the tick.
-  @Slow
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(strings = {"base", "tick", "segment"})
   void aLongLeaseThatWasRevokedIsListedAndItsCommandBringsTheKeysBack(String source)
@@ -142,7 +147,7 @@ class SavedChangesIT extends TickScene {
         .endsWith(" /tokens/ann");
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void leasesThatEndAllTheTimeDoNotFloodTheList() throws IOException {
     RecordedCluster etcd = only("etcd").write(1);
@@ -165,7 +170,7 @@ class SavedChangesIT extends TickScene {
   }
 
   /// The deletion is read from a segment, or from the first base of the repository.
-  @Slow
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void keysOfALeaseThatLivesOnWereDeleted(boolean isSavedBefore) throws IOException {
@@ -202,7 +207,7 @@ class SavedChangesIT extends TickScene {
         .containsExactly(returned, 0L);
   }
 
-  @Slow
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(strings = {"auto", "none"})
   void aRestoreIsToldWithWhatItLeftBehind(String bump) throws IOException {
@@ -228,7 +233,7 @@ class SavedChangesIT extends TickScene {
     assertThat(changes("--since=" + repo.now.minusSeconds(1))).hasSize(1);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void eachPrintedCommandBringsBackItsOwnKeysOnly() throws IOException {
     RecordedCluster etcd = only("etcd");
@@ -265,7 +270,7 @@ class SavedChangesIT extends TickScene {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void historiesThatContradictEachOtherMustBeNamed() throws IOException {
     String first = repo.save(only("first").write(5), "a");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -14,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `fireweed extract` says which saved token fits a point of k3s or RKE2.
-@Slow
+@Tag("restore")
+@Tag("release")
 class ServerTokenIT extends BackupScene {
   /// The keys for the passwords `first` and `second`, by `printf first | sha256sum`.
   private static final Bytes FIRST_KEY = Bytes.ofUtf8("/bootstrap/a7937b64b8ca");

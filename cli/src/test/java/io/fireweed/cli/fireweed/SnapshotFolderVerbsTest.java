@@ -30,10 +30,12 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Another tool keeps snapshots in a directory, and the commands read them.
+@Tag("restore")
 class SnapshotFolderVerbsTest {
   private static final byte[] SNAPSHOT = Fixtures.bytes("v34-snapshot.db");
   private static final byte[] OF_ANOTHER_CLUSTER = Fixtures.bytes("v34-tombstone/db");

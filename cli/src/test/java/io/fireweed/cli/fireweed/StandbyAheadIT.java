@@ -19,9 +19,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A standby is not built again from a repository that lacks its writes.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class StandbyAheadIT extends TickScene {
   private Standby standby() throws IOException {
     return new Standby(new StandbyFolder(folder.resolve("standby"), repo.cluster));

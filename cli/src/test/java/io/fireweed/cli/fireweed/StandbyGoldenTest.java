@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The folder of a standby in format 1 is used by every later release. The recorded file is never
 /// replaced. It belongs to the repositories of [TicksGoldenTest].
+@Tag("restore")
 class StandbyGoldenTest extends BackupScene {
   @ParameterizedTest
   @ValueSource(strings = {"plain", "encrypted"})

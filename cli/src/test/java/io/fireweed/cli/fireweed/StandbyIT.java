@@ -19,7 +19,6 @@ import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
@@ -43,11 +42,17 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A point from a standby is the point from the store, or the standby is passed over with a reason.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class StandbyIT extends TickScene {
   private static final PointRequest NEWEST =
       new PointRequest(
@@ -76,7 +81,7 @@ class StandbyIT extends TickScene {
     List<TickingMachine> machines = List.of(agent(etcd, "a"), agent(etcd, "b"), agent(etcd, "c"));
     Standby standby = standby(repo);
     Standby.State _ = standby.build(catalog(repo));
-    for (int step = 0; step < TestTier.cases(List.of(25), List.of(80)).getLast(); step++) {
+    for (int step = 0; step < TestTier.rounds(25, 80); step++) {
       TickingMachine machine = machines.get(random.nextInt(machines.size()));
       switch (random.nextInt(10)) {
         case 0 -> machine.step(BackupJob.Scope.WITH_BASE);
@@ -108,7 +113,7 @@ class StandbyIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void hasAllLeasesWhenSegmentsHoldOnlyTheirChanges() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     LongStream.range(1000, 3500)
@@ -175,9 +180,7 @@ class StandbyIT extends TickScene {
       byte[] sound = Files.readAllBytes(file);
       int[] written = IntStream.range(0, sound.length).filter(at -> sound[at] != 0).toArray();
       notes.clear();
-      for (int i = 0;
-          i < (name.equals("db") ? TestTier.cases(List.of(40), List.of(1500)).getLast() : 4);
-          i++) {
+      for (int i = 0; i < (name.equals("db") ? TestTier.rounds(40, 1500) : 4); i++) {
         byte[] damaged =
             i % 10 == 1 ? Arrays.copyOf(sound, random.nextInt(sound.length)) : sound.clone();
         if (i % 10 != 1) {

@@ -9,10 +9,16 @@ import io.fireweed.fixtures.LoggedProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The last lines of a restore, typed as they are.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class StartLinesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// It is laid out as that of [RepositoryGoldenTest]. Each repository has a segment with `seen-at`,
 /// ticks of which one has a lease, a claim, a pin and the record of a drill.
+@Tag("restore")
 class TicksGoldenTest extends TickScene {
   static final String RECORDED = "repository-1-ticks.zip";
   private static final Instant BEGIN = Instant.parse("2026-12-01T00:00:00Z");

@@ -15,7 +15,6 @@ import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
@@ -33,16 +32,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whatever becomes of a tick, a point is the one before it or a refusal, and never has a gap.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class TicksIT extends TickScene {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
+  @Tag("release")
   void everyRevisionOfTheTicksIsAPoint(boolean isEncrypted) throws IOException {
     encryptIf(isEncrypted);
     RecordedCluster etcd = only("etcd").write(2);
@@ -105,7 +110,7 @@ class TicksIT extends TickScene {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
+  @Tag("release")
   void aTimeIsGoodToTheSecondAlsoWhenTheTicksAreGone(boolean isEncrypted) throws IOException {
     encryptIf(isEncrypted);
     RecordedCluster etcd = only("etcd").write(2);
@@ -138,7 +143,7 @@ class TicksIT extends TickScene {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "-20, 4", "20, 4", "-200, 4", "200, 4"})
-  @Slow
+  @Tag("release")
   void aTimeOnWhichTwoAgentsDisagreeIsRefused(int errorSeconds, int exitCode) throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine a = agent(etcd, "a");
@@ -169,7 +174,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTimeAtWhichNoAgentWatchedIsToldToBeVague() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     agent(etcd, "a").write(1).step().close();
@@ -188,7 +193,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTimeBeforeAChangeOfUsersHasNoBaseFromAfterIt() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine a = agent(etcd, "a").write(1);
@@ -203,7 +208,7 @@ class TicksIT extends TickScene {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
+  @Tag("release")
   void ticksGoOnFromTheFurtherSegmentOfAnotherMachine(boolean isEncrypted) throws IOException {
     encryptIf(isEncrypted);
     RecordedCluster etcd = only("etcd").write(2);
@@ -227,7 +232,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTickThatBeginsInsideItsOwnSegmentCounts() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine a = agent(etcd, "a").write(1);
@@ -239,7 +244,7 @@ class TicksIT extends TickScene {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
+  @Tag("release")
   void theTicksOfACloneAreRefusedUntilAHistoryIsNamed(boolean isEncrypted) throws IOException {
     encryptIf(isEncrypted);
     RecordedCluster common = only("left").write(2);
@@ -284,7 +289,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void ticksInAHoleEndTheirHistoryIfTheRunCannotDecryptThem() throws IOException {
     encryptIf(true);
     RecordedCluster etcd = compactBeyondTicks();
@@ -294,7 +299,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void ticksInAHoleArePointsAndExpireWithTheirChain() throws IOException {
     RecordedCluster etcd = compactBeyondTicks();
     assertThat(repo.ls("rev:6").requireExit(3).err()).contains("in a gap");
@@ -309,7 +314,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTickThatIsDeletedAfterTheListIsTakenFromItsSegment() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine a = agent(etcd, "a").write(1, 1);
@@ -337,7 +342,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLeaseThatOnlyATickKnowsComesBackWithItsTime() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine a = agent(etcd, "a");
@@ -355,7 +360,7 @@ class TicksIT extends TickScene {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
+  @Tag("release")
   void aTickThatArrivesAfterARestoreCausesNoConflict(boolean isEarly) throws IOException {
     RecordedCluster old = only("old").write(2);
     TickingMachine a = agent(old, "a").write(1, 1);
@@ -380,7 +385,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void ticksDoNotBringBackRowsThatAWitnessSpeaksAgainst() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     agent(etcd, "a").write(1, 1).close();
@@ -422,7 +427,7 @@ class TicksIT extends TickScene {
 
   /// A recovery may choose its point before the claim would have passed to this agent.
   @Test
-  @Slow
+  @Tag("release")
   void anAgentWhoseWatchHasEndedDoesNotWaitForTheClaim() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine writer = agent(etcd, "a");
@@ -441,7 +446,7 @@ class TicksIT extends TickScene {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void messagesAfterAnOutageAllowForTheTicks() throws IOException {
     TickingMachine a = agent(only("etcd").write(2), "a").write(1, 1);
     String lastTick = repo.now.truncatedTo(ChronoUnit.SECONDS).toString();

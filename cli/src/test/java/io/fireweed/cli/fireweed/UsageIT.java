@@ -3,7 +3,6 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
@@ -14,9 +13,15 @@ import io.fireweed.testkit.page.Told;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// `fireweed usage` and its view of the page, on what was saved of Go's etcd.
+@Tag("undo")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class UsageIT extends BackupScene {
   private Told usage() {
     return UsageVerbTest.parse(repo.run("usage", "", "-w", "json").requireExit(0));
@@ -63,7 +68,7 @@ class UsageIT extends BackupScene {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aRestoredClusterHasNeitherTheOldRevisionsNorTheLaterKeys() throws IOException {
     RecordedCluster old = only("old");

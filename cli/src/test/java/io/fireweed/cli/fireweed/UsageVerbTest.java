@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `fireweed usage` on histories that are made for one case each.
+@Tag("undo")
 class UsageVerbTest {
   private static final String LEASE = "/registry/leases/kube-system/scheduler";
 

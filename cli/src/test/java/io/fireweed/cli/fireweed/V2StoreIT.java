@@ -10,7 +10,6 @@ import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
@@ -20,11 +19,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's etcd is the oracle: for what a log leads to, and for what starts from our files.
+@Tag("restore")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class V2StoreIT {
   private final Path folder;
 
@@ -127,7 +132,7 @@ class V2StoreIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
-  @Slow
+  @Tag("release")
   void ourBackupKeepsWhatGosLoses(String release) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     Path data = folder.resolve("data");
@@ -180,7 +185,7 @@ class V2StoreIT {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 10_000})
-  @Slow
+  @Tag("release")
   void aDirectoryWithV2KeysAloneBecomesAV3ClusterByTwoCommands(int snapshotCount) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.4");
     StringBuilder expected = new StringBuilder();

@@ -36,12 +36,15 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The recorded directories of etcd 2.3.8 and 3.4.23, held against what those answered.
+@Tag("restore")
+@Tag("gate")
 class V2VerbsTest {
   private static final String WAL = "/member/wal/0000000000000000-0000000000000000.wal";
 

@@ -14,7 +14,6 @@ import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.host.CallLog;
 import io.fireweed.host.NamedOutput;
 import java.io.ByteArrayOutputStream;
@@ -32,10 +31,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// What an operator gets to find out more about a failure.
+@Tag("restore")
+@Execution(ExecutionMode.CONCURRENT)
 class VerboseTest {
   @TempDir Path folder;
 
@@ -86,7 +90,7 @@ class VerboseTest {
         .doesNotContain("defect");
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aClassThatCannotBeLoadedNearTheLimitOfOpenFilesIsNoDefect() {
     List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 600; exec \"$@\"", "sh"));

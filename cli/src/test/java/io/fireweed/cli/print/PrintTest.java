@@ -8,8 +8,10 @@ import io.fireweed.format.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class PrintTest {
   @Test
   void oneThingIsCountedInTheSingular() {

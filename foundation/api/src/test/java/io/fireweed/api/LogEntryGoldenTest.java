@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The logs that etcd 3.4, 3.5, 3.6 and 3.7 wrote.
+@Tag("formats")
 class LogEntryGoldenTest {
   private static final String SINGLE =
       "v34-single/member/wal/0000000000000000-0000000000000000.wal";

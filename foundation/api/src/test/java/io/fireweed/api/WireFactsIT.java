@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import java.nio.file.Path;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("formats")
+@Tag("gate")
 class WireFactsIT {
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})

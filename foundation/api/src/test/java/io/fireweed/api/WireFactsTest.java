@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class WireFactsTest {
   @Test
   void messagesFieldsEnumsAndMethodsAreExactlyTheRecordedOnes() throws Exception {

@@ -8,10 +8,12 @@ import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What fails on another thread reaches the caller.
+@Tag("formats")
 class BackgroundFailureTest {
   @TempDir Path folder;
 

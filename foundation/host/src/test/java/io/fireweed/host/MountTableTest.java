@@ -3,12 +3,14 @@ package io.fireweed.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// On which device a path is.
+@Tag("formats")
 class MountTableTest {
   private static final MountTable MACHINE =
       new MountTable(

@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class RetryTest {
   private static final Duration MOMENT = Duration.ofNanos(1);
   private static final Duration SECOND = Duration.ofSeconds(1);

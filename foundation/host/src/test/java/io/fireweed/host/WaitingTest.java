@@ -8,8 +8,10 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class WaitingTest {
   private static final Duration DAY = Duration.ofDays(1);
 

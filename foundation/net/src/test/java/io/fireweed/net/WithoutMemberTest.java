@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a program that is no member builds from this module alone.
+@Tag("formats")
 class WithoutMemberTest {
   @Test
   void metricsHealthAndAPageAreServedOverTls(@TempDir Path directory) throws Exception {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /// What reaches the user's log.
+@Tag("packages")
 class BridgedLoggerTest {
   private record Warnings(List<String> lines) implements LogSink {
     @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +16,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `./dev install`, then projects outside the checkout with the lines of the manual. Their
 /// libraries come from Maven Central.
-@Slow
+@Tag("packages")
+@Tag("release")
 class OutsideProjectsIT {
   private static final Path ROOT = Path.of(System.getProperty("fireweed.root", "../.."));
   private static final Path SOURCES = ROOT.resolve("member/embedded/src/test/resources/outside");

@@ -22,9 +22,11 @@ import io.fireweed.raft.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A member whose state reflects entry 6 of term 3, and whose log ends with entry 3 of term 2.
+@Tag("server")
 class ArrearsTest {
   private static final LogPosition APPLIED = new LogPosition(3, 6);
   private static final ConfState THREE = ConfState.ofVoters(List.of(1L, 2L, 3L));

@@ -33,6 +33,7 @@ import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.raft.message.ReadMessage.ReadIndexReply;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a member that is broken, or not one of ours, could say.
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 /// Lies about what is stored cannot be seen; what can be seen is refused, and nothing breaks the
 /// log. A leader that says that more is committed than this member has, ends it, as it does in
 /// etcd: one of the two has lost entries.
+@Tag("server")
 class HostileMessageTest {
   private final SingleMember member = new SingleMember();
 

@@ -21,9 +21,11 @@ import io.fireweed.raft.trace.Trace;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A caller that breaks its promises is told so, and in time.
+@Tag("server")
 class MisuseTest {
   @Test
   void twoReadyWithoutAnAdvanceAreRefused() {

@@ -22,9 +22,11 @@ import io.fireweed.raft.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What the simulator has found, without the simulator.
+@Tag("server")
 class NodeTest {
   private final MemoryStorage storage = new MemoryStorage();
 

@@ -13,9 +13,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A read is confirmed when, and only when, a quorum has echoed a round that began after it came.
+@Tag("server")
 class ReadRoundsPropertyTest {
   private static final long SELF = 1;
 

@@ -30,6 +30,8 @@ import java.util.Optional;
 /// | `week` | `[installation]` | a week of backups beside a day; see [WeekBench] |
 /// | `fleet` | `[name=number...]` | many clusters; see [FleetBench] |
 /// | `undo`, `ui` | `[rounds [installation]]` | see [UndoBench] and [UiBench] |
+/// | `undo-objects` | | an undo in Kubernetes; see [UndoObjectsBench] |
+/// | `idle` | `[name=number...]` | requests beside an idle Kubernetes; see [IdleCostBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -165,6 +167,20 @@ public final class Bench {
       new WeekBench(new Installation(ours, work.resolve("week"))).run();
       System.exit(0);
     }
+    if (words.equals(List.of("undo-objects"))) {
+      machine();
+      new UndoObjectsBench(new Installation(root, work.resolve("undo-objects"))).run();
+      System.exit(0);
+    }
+    if (!words.isEmpty() && words.getFirst().equals("idle")) {
+      Optional<Arguments> given =
+          Arguments.parse(words.subList(1, words.size()), IdleCostBench.USUAL, List.of());
+      if (given.isPresent()) {
+        machine();
+        new IdleCostBench(new Installation(root, work.resolve("idle")), given.get()).run();
+        System.exit(0);
+      }
+    }
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
@@ -173,7 +189,8 @@ public final class Bench {
                ./dev bench recover [rounds [installation] [backup|guide|lost|later|survive|standby|bucket-guide|bucket...] [megabytes=2000] [members=1]]  or
                ./dev bench fleet [clusters=100] [megabytes=1000] [warm=40] [seconds=30]  or
                ./dev bench objects [file|s3] [objects=1000000] [seconds=60]  or
-               ./dev bench week [installation]  or
+               ./dev bench week [installation]  or  ./dev bench undo-objects  or
+               ./dev bench idle [seconds=600] [changes=100]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
                ./dev bench agent [rounds [installation] [lag|effect|idle|flat|visitor|standby...] [megabytes=300] [seconds=30] [rate=N]]  or
                ./dev bench agent harm [megabytes=1000] [compaction=120] [seconds=600] [runs=3] [every=30]  or

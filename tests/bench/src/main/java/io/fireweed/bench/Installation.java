@@ -23,6 +23,11 @@ record Installation(Path root, Path folder) {
 
   /// {@return what a call cost; it must end with 0}
   Sample fireweed(String... arguments) throws IOException {
+    return fireweed(Map.of(), arguments);
+  }
+
+  /// {@return the same, with further variables}
+  Sample fireweed(Map<String, String> variables, String... arguments) throws IOException {
     Files.deleteIfExists(folder.resolve("gc.log"));
     String options =
         "-Xmx256m -Xlog:gc:file=gc.log " + System.getenv().getOrDefault("FIREWEED_JAVA_OPTS", "");
@@ -32,8 +37,9 @@ record Installation(Path root, Path folder) {
                 "env",
                 "TMPDIR=" + folder,
                 "FIREWEED_ENCRYPT=false",
-                "FIREWEED_JAVA_OPTS=" + options,
-                root.resolve("bin/fireweed").toString()));
+                "FIREWEED_JAVA_OPTS=" + options));
+    variables.forEach((name, value) -> command.add(name + "=" + value));
+    command.add(root.resolve("bin/fireweed").toString());
     command.addAll(List.of(arguments));
     return run(command);
   }

@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The data of the benchmarks is what their page says it is.
+@Tag("rules")
 class GeneratedDataTest {
   private static final int KEYS = 10_000;
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.bench.RecoverTable.Row;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("rules")
 class ReportTest {
   @Test
   void tableComparesMediansWithUpstreamAndMarksWhatIsMissed() {

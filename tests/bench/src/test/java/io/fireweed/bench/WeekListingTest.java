@@ -7,7 +7,6 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.PlayedServer;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
@@ -15,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `status` and each step of a recovery begin with the same listing, and nothing else that they
 /// read depends on the age of the repository.
-@Slow
+@Tag("rules")
+@Tag("release")
 class WeekListingTest {
   private static final ObjectName NEWEST_BASE =
       ObjectName.parse(

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// When the alarms of a capture begin and end, from failures to events, on a clock that the test
 /// moves.
+@Tag("backup")
 class CaptureAlarmsTest {
   private static final Duration EVERY = Duration.ofSeconds(30);
   private static final Exception NO_QUORUM =

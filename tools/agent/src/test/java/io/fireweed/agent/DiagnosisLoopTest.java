@@ -14,9 +14,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("backup")
 class DiagnosisLoopTest {
   private static final Coverage WELL = RepositoryFacts.nothing("prod", "file:/backups");
   private static final Coverage BEHIND =

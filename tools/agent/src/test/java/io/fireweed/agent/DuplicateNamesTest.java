@@ -11,11 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every cluster here has the same id, as clusters on etcd's default URLs do.
+@Tag("backup")
 class DuplicateNamesTest {
   private final DuplicateNames names = new DuplicateNames();
   private final Map<String, Route> routes = new TreeMap<>();

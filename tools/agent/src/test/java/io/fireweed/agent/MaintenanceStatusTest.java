@@ -13,8 +13,10 @@ import io.fireweed.format.fault.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class MaintenanceStatusTest {
   private static final Coverage WELL = RepositoryFacts.nothing("prod", "file:/backups");
   private static final AgentAlarm HOLE = new AgentAlarm(AgentAlarm.Kind.HOLE, "a gap", "");

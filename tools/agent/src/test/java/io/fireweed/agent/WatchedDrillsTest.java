@@ -18,11 +18,13 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `fireweed accept` and the watcher write the same file. The drills here compare each snapshot
 /// with the followed cluster, and then fail because they find no etcd program.
+@Tag("backup")
 class WatchedDrillsTest {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private boolean acceptsDuringDrill;

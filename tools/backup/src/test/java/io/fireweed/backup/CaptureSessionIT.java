@@ -21,10 +21,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A session that lasts gives in each step what a new process would.
+@Tag("backup")
+@Tag("gate")
 class CaptureSessionIT {
   @TempDir Path folder;
 

@@ -13,17 +13,22 @@ import io.fireweed.backup.check.continuity.HeadCheck;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A history goes on as long as the cluster is the saved cluster, and ends when it is not.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class ContinuityIT {
   @TempDir Path folder;
 
@@ -81,7 +86,7 @@ class ContinuityIT {
 
   @ParameterizedTest
   @CsvSource({"3.5,true", "3.4,true", "3.4,false"})
-  @Slow
+  @Tag("release")
   void oldCopyThatLacksOnlyAChangeOfAUserIsAnotherCluster(String release, boolean isDeleted)
       throws IOException {
     try (EtcdSite site = new EtcdSite(folder, release, 1)) {
@@ -108,7 +113,7 @@ class ContinuityIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void otherClusterIsNoticedAtALargeRevisionToo() throws IOException {
     try (EtcdSite site = new EtcdSite(folder, "3.4", 1)) {
       BackupMachine saver = new BackupMachine(folder, site.urls());
@@ -133,7 +138,7 @@ class ContinuityIT {
     "xb...., revision 3 reads differently",
     "ax!...., revision 3 reads differently"
   })
-  @Slow
+  @Tag("release")
   void headCheckAcceptsTheSavedClusterAndNamesTheDifferenceOfAnother(String after, String cause)
       throws IOException {
     try (EtcdSite site = new EtcdSite(folder, "3.4", 1)) {

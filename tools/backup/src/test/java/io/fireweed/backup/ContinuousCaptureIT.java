@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.backup.fetch.watch.SharedWatch;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.state.agent.SnapshotSlots;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.host.Progress;
 import io.fireweed.settings.AgentSettings;
@@ -18,16 +17,18 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The session of an agent, whose steps the test makes one by one.
+@Tag("backup")
+@Tag("release")
 class ContinuousCaptureIT {
   @TempDir Path folder;
 
   /// A note has the agent list the repository.
   @Test
-  @Slow
   void aCloneThatWritesTheHeadAmidAStepIsNoticedInThatStep() throws IOException {
     try (EtcdSite site = new EtcdSite(folder, "3.4", 1);
         EtcdSite clone = new EtcdSite(Files.createDirectory(folder.resolve("clone")), "3.4", 1)) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
@@ -21,10 +20,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A backup spares the member that it reads from, as the member's own metrics show.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class MemberLoadIT {
   @TempDir Path folder;
   @AutoClose private EtcdSite site;
@@ -53,7 +58,7 @@ class MemberLoadIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void snapshotThatWasBrokenOffIsToldThoughTheNextOneSucceeds() throws IOException {
     IntStream.range(0, 30).forEach(i -> site.put("k" + i, "v".repeat(1 << 20)));
     BackupMachine saver = new BackupMachine(folder, site.urls());
@@ -73,7 +78,7 @@ class MemberLoadIT {
 
   /// A compaction makes room that the new rows take, so that the db does not grow.
   @Test
-  @Slow
+  @Tag("release")
   void manyBytesBehindAreReadFromASnapshotAlsoIfTheDbHasNotGrown() throws IOException {
     BackupMachine saver = new BackupMachine(folder, site.urls());
     saver.backup();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.KeyValue;
@@ -19,10 +18,16 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Three members, of which the last leads and the first is asked first; some are not well.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class MembersIT {
   @TempDir Path folder;
   private EtcdSite site;
@@ -69,7 +74,7 @@ class MembersIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void followerIsPreferredAndAFrozenOneIsPassedOver() throws IOException {
     assertThat(backupWithLeader(0).isProven()).isTrue();
     assertThat(saver.head().baseMember()).isEqualTo(site.id(1));
@@ -80,7 +85,7 @@ class MembersIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void lostQuorumIsToldAndLetsTheBackupAge() throws IOException {
     saver.backup();
     Instant reached = saver.head().reached();
@@ -109,7 +114,7 @@ class MembersIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void memberWithADamagedDbIsNamed() throws IOException {
     site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(2)).encode()));
 
@@ -123,7 +128,7 @@ class MembersIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void memberDoesNotProveTheRowsThatItGave() throws IOException {
     String history = backupWithLeader(0).history();
     put("c");
@@ -140,7 +145,7 @@ class MembersIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void hashOfOneCorruptMemberIsNotHeldAgainstTheOthers() throws IOException {
     put("c");
     String history = backupWithLeader(2).history();

@@ -6,7 +6,6 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -25,12 +24,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Which problem a run reports when a cluster was wiped, replaced or set back, and that it reports
 /// none when only the machine has changed.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class OtherClustersIT {
   @TempDir Path folder;
   @AutoClose private EtcdSite site;

@@ -15,7 +15,6 @@ import io.fireweed.client.Rpc;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.AlarmRow;
@@ -28,12 +27,18 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a run stores beside the rows, and when it takes a full snapshot.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class SavingIT {
   @TempDir Path folder;
 
@@ -49,7 +54,7 @@ class SavingIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void learnerThatLetsNobodyLogInIsNamedAsTheCause() throws IOException {
     try (EtcdSite site = new EtcdSite(folder, "3.5", 2)) {
       site.turnIntoLearner(1);
@@ -106,7 +111,7 @@ class SavingIT {
 
   /// Its digest may be of the later users, which would make another machine's look like a clone's.
   @Test
-  @Slow
+  @Tag("release")
   void baseAmidAChangeOfUsersTellsNoRoster() throws IOException {
     try (EtcdSite site = new EtcdSite(folder, "3.5", 1)) {
       BackupMachine saver = new BackupMachine(folder, site.urls());

@@ -7,7 +7,6 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.HookedStore;
@@ -24,10 +23,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Bases that take long to reach the store, or never do.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class SlowBaseIT {
   @TempDir Path folder;
   @AutoClose private EtcdSite site;
@@ -68,7 +73,7 @@ class SlowBaseIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void baseThatFailsLateLeavesTheRevisionsThatOvertookIt() throws IOException {
     saver.backup();
     beforeTheBaseArrives(() -> {
@@ -81,7 +86,7 @@ class SlowBaseIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void storeThatRefusesBasesCostsNoSnapshotInEveryRunAndKeepsNoFolders() throws IOException {
     IntStream.range(0, 34).forEach(i -> site.put("k" + i, "v".repeat(1 << 20)));
     site.etcdctl("defrag");

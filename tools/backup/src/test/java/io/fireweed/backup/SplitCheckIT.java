@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
@@ -21,13 +21,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A run finds members that serve two clusters, and takes no ordinary trouble for a split.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class SplitCheckIT {
   @TempDir Path folder;
 
@@ -84,7 +88,7 @@ class SplitCheckIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void electionsRestartsAndChangesOfMembersAreNoAlarm(String release) throws Exception {
     try (EtcdSite site = new EtcdSite(folder, release, 3, "--strict-reconfig-check=false");
         ExecutorService other = Executors.newSingleThreadExecutor()) {

@@ -10,8 +10,10 @@ import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class CallWordsTest {
   private static Fault failedBy(Throwable cause) {
     return CallFaults.of(

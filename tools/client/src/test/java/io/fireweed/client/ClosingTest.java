@@ -13,9 +13,11 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A call to a paused member is left behind on its thread, and the client is closed meanwhile.
+@Tag("tools")
 class ClosingTest {
   private final ClientOptions options = ClientOptions.of("http://127.0.0.1:" + FreePorts.one());
   private final Endpoint endpoint = options.endpoints().getFirst();

@@ -13,10 +13,10 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -31,20 +31,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Against real servers of two releases.
+@Tag("tools")
+@Tag("gate")
+@Isolated
 class EtcdClientIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
-  @Slow
+  @EachRelease
+  @Tag("release")
   void keysComeBackAtTheRevisionAsked(String release) {
     try (RealEtcd etcd = start(release);
         EtcdClient client = EtcdClient.open(ClientOptions.of(etcd.clientUrl()))) {
@@ -80,7 +84,7 @@ class EtcdClientIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void statusHashLeasesAndMembersAreToldAsEtcdctlTellsThem(String release) {
     try (RealEtcd etcd = start(release);
         EtcdClient client = EtcdClient.open(ClientOptions.of(etcd.clientUrl()))) {
@@ -113,7 +117,7 @@ class EtcdClientIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void aStreamedSnapshotIsOneThatTheRealToolAccepts(String release) throws Exception {
     try (RealEtcd etcd = start(release);
         EtcdClient client = EtcdClient.open(ClientOptions.of(etcd.clientUrl()))) {
@@ -258,7 +262,7 @@ class EtcdClientIT {
 
   @Test
   void encryptedEndpointsNeedTheRightAuthority() throws Exception {
-    EtcdPrograms programs = EtcdPrograms.assume("3.4");
+    EtcdPrograms programs = EtcdPrograms.assumeFrom("3.4");
     Authority authority = Authority.create(directory, "ca");
     Authority.Identity own = authority.issue("etcd");
     ClusterPlan plain = ClusterPlan.of(1);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.net.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class EtcdctlFlagsTest {
   @Test
   void certificatesAndTheUserAreNamedButNoPassword() {

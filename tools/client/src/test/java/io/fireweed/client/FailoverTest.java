@@ -16,7 +16,6 @@ import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchGrpc;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Fault;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -42,11 +41,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Endpoints that hang, refuse or go, beside one that answers. Each member's id is its port.
+@Tag("tools")
+@Tag("gate")
 class FailoverTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -127,7 +129,7 @@ class FailoverTest {
 
   /// The member greets later than a call may take, as a first handshake of TLS does.
   @Test
-  @Slow
+  @Tag("release")
   void connectingTakesNothingFromTheTimeOfACall() throws Exception {
     // A first call loads classes, which takes seconds on a busy machine.
     var _ =

@@ -16,7 +16,6 @@ import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchGrpc;
 import io.fireweed.api.rpc.WatchRequest;
 import io.fireweed.api.rpc.WatchResponse;
-import io.fireweed.fixtures.Slow;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -29,10 +28,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A member that refuses calls because users and roles have changed meanwhile.
-@Slow
+@Tag("tools")
+@Tag("release")
 class OldRevisionTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final PutRequest PUT = PutRequest.getDefaultInstance();

@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class PagedReadTest {
   private final List<RangeRequest> asked = new ArrayList<>();
 

@@ -14,8 +14,10 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class SnapshotReceiverTest {
   private static final Endpoint MEMBER = Endpoint.parse("127.0.0.1:2379");
 

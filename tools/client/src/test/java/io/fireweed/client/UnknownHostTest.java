@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.api.rpc.StatusRequest;
-import io.fireweed.fixtures.Slow;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// The name of a pod does not resolve while that pod is being replaced.
-@Slow
+@Tag("tools")
+@Tag("release")
+@Isolated
 class UnknownHostTest {
   /// Too long for DNS, so that no server is asked.
   private static final String HOST = "a".repeat(64) + ".invalid";

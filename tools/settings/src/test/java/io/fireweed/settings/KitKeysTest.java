@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.KeyMentions;
 import io.fireweed.archive.object.Keys;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class KitKeysTest {
   private final String link = Keys.newLinkKey();
   private final Keys.Pair old = Keys.newPair();

@@ -7,10 +7,12 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("backup")
 class SettingsEditTest {
   private static final Path FILE = Path.of("/nowhere/fireweed.yaml");
   private static final String CLUSTER = "cluster: {name: prod, endpoints: ['http://m1:2379']}";

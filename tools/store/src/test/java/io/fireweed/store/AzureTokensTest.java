@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Reply;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
@@ -14,12 +13,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// When the token of a managed identity is replaced. The metadata service is played on loopback.
-@Slow
+@Tag("stores")
+@Tag("release")
 class AzureTokensTest {
   private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.azure.storage.blob.models.AccessTier;
 import io.fireweed.fixtures.FaultyProxy;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.store.azure.AzureAccess;
@@ -15,9 +14,11 @@ import io.fireweed.store.remote.Variables;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Slow
+@Tag("stores")
+@Tag("release")
 class AzuriteIT extends BucketContract {
   @Override
   String start() throws IOException {

@@ -1,11 +1,12 @@
 package io.fireweed.store;
 
 import io.fireweed.fixtures.Cloud;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 
-@Slow
+@Tag("stores")
+@Tag("release")
 class GoogleStandInIT extends S3ServerContract {
   @Override
   StoreServer launch() throws IOException {

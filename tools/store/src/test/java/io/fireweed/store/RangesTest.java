@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Asked;
 import io.fireweed.fixtures.PlayedServer.Reply;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.open.Stores;
@@ -17,12 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A large object, of which several ranges are downloaded at once.
-@Slow
+@Tag("stores")
+@Tag("release")
 class RangesTest {
   private static final int RANGE = 4 << 20;
 

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fireweed.fixtures.FaultyProxy;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Slow
+@Tag("stores")
+@Tag("release")
 class RcloneWebdavIT extends FaultyStoreContract {
   @Override
   String start() throws IOException {

@@ -21,10 +21,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Credentials that end, from services that are played on loopback.
+@Tag("stores")
 class RolesTest {
   @TempDir Path folder;
   private final AtomicInteger issued = new AtomicInteger();

@@ -7,7 +7,6 @@ import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Asked;
 import io.fireweed.fixtures.PlayedServer.Reply;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
@@ -18,13 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Answers of S3 that are rare, or that look like a success and are none.
-@Slow
+@Tag("stores")
+@Tag("release")
 class S3AnswersTest {
   private static final Reply COMPLETED =
       Reply.xml("<CompleteMultipartUploadResult><ETag>e</ETag></CompleteMultipartUploadResult>");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.FaultyProxy;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -19,8 +18,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("stores")
+@Tag("gate")
 class S3ProxyIT extends BucketContract {
   @Override
   String start() throws IOException {
@@ -44,7 +46,7 @@ class S3ProxyIT extends BucketContract {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aListJumpsOverSkippedPages() throws IOException {
     Path folder = Files.createDirectories(scratch.resolve("data/" + StoreServer.BUCKET + "/many"));
     for (int name = 1000; name < 4000; name++) {

@@ -6,7 +6,6 @@ import io.fireweed.fixtures.Cloud;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Reply;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.open.Stores;
@@ -14,11 +13,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("stores")
 class S3VersionsTest {
   @TempDir Path folder;
 
@@ -52,7 +53,7 @@ class S3VersionsTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void refusedTrialsDoNotFillTheBucketWithTestObjects() throws IOException {
     try (StoreServer server = StoreServer.standIn(folder, Cloud.B2);
         FaultyProxy proxy = new FaultyProxy(server.port())) {

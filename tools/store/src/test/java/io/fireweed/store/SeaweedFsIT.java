@@ -1,10 +1,11 @@
 package io.fireweed.store;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 
-@Slow
+@Tag("stores")
+@Tag("release")
 class SeaweedFsIT extends S3ServerContract {
   @Override
   StoreServer launch() throws IOException {

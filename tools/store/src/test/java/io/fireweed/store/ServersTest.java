@@ -12,7 +12,6 @@ import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Asked;
 import io.fireweed.fixtures.PlayedServer.Reply;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.open.Stores;
@@ -33,6 +32,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +40,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Servers that are reached in odd ways, or are no store at all.
+@Tag("stores")
+@Tag("gate")
 class ServersTest {
   @TempDir Path folder;
 
@@ -151,7 +153,7 @@ class ServersTest {
   /// The names are known only to the proxy, which leads all of them to the played store.
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azblob"})
-  @Slow
+  @Tag("release")
   void aProxyGetsItsLoginAndTheStoreDoesNot(String kind) throws Exception {
     Authority firm = Authority.create(folder, "firm");
     try (PlayedServer server =
@@ -181,7 +183,7 @@ class ServersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azblob"})
-  @Slow
+  @Tag("release")
   void aHostWithAnUnderscoreIsReachedAndItsCertificateCompared(String kind) throws Exception {
     Authority firm = Authority.create(folder, "firm");
     Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 minio_1 minio_2\n");
@@ -215,7 +217,7 @@ class ServersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azblob"})
-  @Slow
+  @Tag("release")
   void aDeadProxyIsNamedWhenCredentialsAreFetched(String kind) throws IOException {
     String proxy = "127.0.0.1:" + FreePorts.one();
     String token = Files.writeString(folder.resolve("token"), "hunter2").toString();
@@ -245,7 +247,7 @@ class ServersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azblob"})
-  @Slow
+  @Tag("release")
   void plainHttpToATlsPortIsNamed(String kind) throws Exception {
     try (PlayedServer server =
             PlayedServer.withTls(
@@ -258,7 +260,7 @@ class ServersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azblob"})
-  @Slow
+  @Tag("release")
   void tlsToAPlainPortThatHangsUpIsNamed(String kind) throws IOException {
     try (ServerSocket plain =
             new ServerSocket(FreePorts.one(), 0, InetAddress.getLoopbackAddress());
@@ -292,7 +294,7 @@ class ServersTest {
   /// In a process, because the SDK looks for these files by the variables of the process.
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  @Slow
+  @Tag("release")
   void profilesThatNotepadSavedAreRead(String encoding) throws IOException {
     Path aws = Files.createDirectory(folder.resolve(".aws"));
     Files.writeString(

@@ -11,10 +11,12 @@ import io.fireweed.store.remote.Variables;
 import java.io.IOException;
 import java.net.Proxy;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Locations. Nothing here sends a request.
+@Tag("stores")
 class StoresTest {
   @ParameterizedTest
   @CsvSource(

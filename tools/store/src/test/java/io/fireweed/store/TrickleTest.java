@@ -10,7 +10,6 @@ import io.fireweed.fixtures.FaultyProxy.TrickleAnswer;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PlayedServer.Asked;
 import io.fireweed.fixtures.PlayedServer.Reply;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.open.Stores;
@@ -22,13 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Downloads whose bytes keep coming, but too slowly to ever end.
-@Slow
+@Tag("stores")
+@Tag("release")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class TrickleTest {
   /// Azure's first range has 256 KiB, so its last bytes take a second request.

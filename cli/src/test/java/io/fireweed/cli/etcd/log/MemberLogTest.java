@@ -13,10 +13,12 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
 
 /// The two shapes of a line. The caller is this test: nothing of the log itself counts as one.
+@Tag("server")
 class MemberLogTest {
   private static final Instant WHEN = Instant.parse("2026-11-21T04:02:50.255665999Z");
 

@@ -15,8 +15,10 @@ import java.io.PrintStream;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("restore")
 class StatusPrinterTest {
   private static final EtcdWarning NOSPACE =
       new EtcdWarning(Kind.NOSPACE, "full", EtcdWarning.NOSPACE_HINT);

@@ -3,8 +3,10 @@ package io.fireweed.cli.fireweed.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("restore")
 class AgesTest {
   @Test
   void aTimeInTheFutureHasNoNegativeAge() {

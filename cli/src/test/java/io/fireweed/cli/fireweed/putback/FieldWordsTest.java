@@ -7,8 +7,10 @@ import io.fireweed.kubernetes.revert.FieldUndo;
 import io.fireweed.kubernetes.value.Node;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("undo")
 class FieldWordsTest {
   private static final String FILLER = "x".repeat(100);
   private static final String GOOD = "errors\n" + FILLER + "\nforward 1.1.1.1\ncache 30\n";

@@ -7,10 +7,12 @@ import io.fireweed.undo.putback.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("undo")
 class KeyTableTest {
   private static final String WIDGETS = "/registry/example.org/widgets/shop/w";
 

@@ -6,8 +6,11 @@ import io.fireweed.fixtures.EtcdPrograms;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
+@Tag("gate")
 class EtcdErrorIT {
   private static final Set<EtcdError> NEWER_THAN_3_5 =
       Set.of(

@@ -8,10 +8,12 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.Request;
 import io.fireweed.fixtures.SeededRandom;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("formats")
 class LogRequestTest {
   @ParameterizedTest
   @ValueSource(strings = {"PUT", "POST", "DELETE", "QGET", "SYNC"})

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's own page walk accepts what [BulkWriter] writes.
+@Tag("formats")
+@Tag("gate")
 class BulkWriterIT {
   @TempDir Path directory;
 
@@ -47,7 +50,7 @@ class BulkWriterIT {
         DiskFile file = new LocalDisk().create(target)) {
       BulkWriter.appendDigest(file, Compaction.copy(db.read(), file, BulkOptions.ETCD));
     }
-    for (EtcdPrograms etcd : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms etcd : EtcdPrograms.assumeEvery()) {
       assertThat(status(etcd, target)).contains("\"hash\":4289191505,\"revision\":14");
       Path restored = directory.resolve("restored-" + etcd.version());
       etcd.offlineTool(List.of("snapshot", "restore", target.toString(), "--data-dir=" + restored))
@@ -60,7 +63,7 @@ class BulkWriterIT {
     try (DiskFile file = new LocalDisk().create(path)) {
       Images.write(file, options, content());
     }
-    for (EtcdPrograms etcd : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms etcd : EtcdPrograms.assumeLenient()) {
       assertThat(status(etcd, path)).contains("\"revision\":60001").contains("\"totalKey\":60003");
     }
   }

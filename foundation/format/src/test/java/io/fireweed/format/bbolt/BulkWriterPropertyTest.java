@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// A failure names its seed; `./dev test format BulkWriterPropertyTest` repeats it, since the seeds
 /// are fixed. `-Dseed=N` adds another one.
+@Tag("formats")
 class BulkWriterPropertyTest {
   private static final int ROUNDS = 12;
 

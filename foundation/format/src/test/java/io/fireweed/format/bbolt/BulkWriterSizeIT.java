@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// For any sizes of keys and values, [BulkWriter] needs no more room than upstream's
 /// defragmentation.
+@Tag("formats")
+@Tag("gate")
 class BulkWriterSizeIT {
   private static final int DB_BYTES = 6 << 20;
   private static final int REVISION_KEY_BYTES = 17;

@@ -9,9 +9,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One defect at a time in an otherwise sound db, and the finding it must give.
+@Tag("formats")
 class CheckerTest {
   private static final int PAGE_SIZE = 1024;
   private static final Bytes BUCKET = Bytes.ofUtf8("bucket");

@@ -9,9 +9,11 @@ import io.fireweed.format.wire.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How a cursor behaves at the ends of a bucket, at names, and on trees that lead in circles.
+@Tag("formats")
 class CursorTest {
   private static final Bytes TREE = Bytes.ofUtf8("tree");
 

@@ -14,12 +14,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damaged files end in a clear error or in findings: never in another exception, never in a loop.
+@Tag("formats")
+@Tag("gate")
 class DamageTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

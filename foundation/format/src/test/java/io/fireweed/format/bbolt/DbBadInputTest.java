@@ -12,11 +12,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A damaged file is refused when it is opened or when a change meets the damage, always by a fault
 /// that a person can read, and never by anything else.
+@Tag("formats")
+@Tag("gate")
 class DbBadInputTest {
   private static final int PAGE_SIZE = 1024;
 

@@ -15,10 +15,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The power fails, or the disk does, at every point of a series of commits.
+@Tag("formats")
+@Tag("gate")
 class DbCrashPropertyTest {
   private static final int ROUNDS = TestTier.rounds(1, 4);
   private static final int COMMITS = 10;

@@ -21,11 +21,13 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Real dbs of etcd 3.4 to 3.7, compared with what an independent reader decoded.
+@Tag("formats")
 class DbGoldenTest {
   @TempDir Path directory;
 

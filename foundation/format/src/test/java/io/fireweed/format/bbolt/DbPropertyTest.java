@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random transactions against a model.
+@Tag("formats")
 class DbPropertyTest {
   private static final int ROUNDS = TestTier.rounds(2, 5);
   private static final int STEPS = 40;

@@ -20,9 +20,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("formats")
 class DbTest {
   private static final Bytes KEY = Bytes.ofUtf8("key");
   private static final Bytes BUCKET = Bytes.ofUtf8("bucket");

@@ -9,7 +9,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -22,11 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Go's bbolt, inside etcd's programs, and ours on the same files and on the same locks.
-@Slow
+@Tag("formats")
+@Tag("release")
 class GoBboltIT {
   private static final Bytes KEY_BUCKET = Bytes.ofUtf8("key");
   private static final int BATCH = 500;
@@ -41,7 +42,7 @@ class GoBboltIT {
 
   @Test
   void etcdServesWhatItWroteAfterWeRewroteEveryPage() throws IOException {
-    for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms programs : EtcdPrograms.assumeEvery()) {
       Path data = directory.resolve("rewritten-" + programs.version());
       try (RealEtcd etcd = RealEtcd.start(programs, data)) {
         for (int i = 0; i < 40; i++) {
@@ -91,7 +92,7 @@ class GoBboltIT {
 
   @Test
   void goReadsOurFilesWithAndWithoutAFreelist() throws IOException {
-    for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms programs : EtcdPrograms.assumeLenient()) {
       for (FreelistStorage storage : FreelistStorage.values()) {
         Path path = directory.resolve(programs.version() + "-" + storage);
         writeLikeEtcd(path, storage, 3000);
@@ -176,7 +177,7 @@ class GoBboltIT {
 
   @Test
   void goDefragmentsOurFileAndWeContinueIt() throws IOException {
-    for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms programs : EtcdPrograms.assumeLenient()) {
       Path data = directory.resolve("defrag-" + programs.version());
       Files.createDirectories(db(data).getParent());
       writeLikeEtcd(db(data), FreelistStorage.STORED, 5000);
@@ -190,7 +191,7 @@ class GoBboltIT {
 
   @Test
   void weRefuseADbThatEtcdHasOpen() throws IOException {
-    for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms programs : EtcdPrograms.assumeEvery()) {
       Path data = directory.resolve("running-" + programs.version());
       try (RealEtcd etcd = RealEtcd.start(programs, data)) {
         assertThatThrownBy(() -> Db.open(disk, db(data), DbOptions.existing()).close())
@@ -202,11 +203,11 @@ class GoBboltIT {
     }
   }
 
-  /// Each takes ten seconds to say that it waits: without `-Dslow=true` only the newest is asked.
+  /// Each takes ten seconds to say that it waits: only the soak asks more than the newest.
   @Test
   void etcdWaitsUntilWeCloseTheDb() throws Exception {
     List<EtcdPrograms> installed = EtcdPrograms.assumeAny();
-    int first = TestTier.isSlow() ? 0 : installed.size() - 1;
+    int first = TestTier.isSoak() ? 0 : installed.size() - 1;
     for (EtcdPrograms programs : installed.subList(first, installed.size())) {
       Path data = directory.resolve("waiting-" + programs.version());
       ClusterPlan plan = ClusterPlan.of(1);
@@ -233,7 +234,7 @@ class GoBboltIT {
 
   @Test
   void offlineToolWaitsUntilWeCloseTheDb() throws Exception {
-    for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
+    for (EtcdPrograms programs : EtcdPrograms.assumeEvery()) {
       Path data = directory.resolve("tool-" + programs.version());
       Files.createDirectories(db(data).getParent());
       writeLikeEtcd(db(data), FreelistStorage.NONE, 1000);

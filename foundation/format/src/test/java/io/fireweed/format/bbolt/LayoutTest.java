@@ -8,9 +8,11 @@ import io.fireweed.format.wire.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The worked bytes of each layout, as its documentation prints them.
+@Tag("formats")
 class LayoutTest {
   @Test
   void pageHeader() {

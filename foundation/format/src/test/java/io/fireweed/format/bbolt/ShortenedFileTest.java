@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -15,10 +14,13 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A mapped file that is shortened under compiled code gives an error, and does not abort the JVM.
+@Tag("formats")
+@Tag("release")
 class ShortenedFileTest {
   private static final int PAGE_SIZE = 4096;
   private static final int CALLS_UNTIL_COMPILED = 100_000;
@@ -26,7 +28,6 @@ class ShortenedFileTest {
   @TempDir Path folder;
 
   @Test
-  @Slow
   void aSizeThatIsGoneIsAnError() throws IOException {
     List<String> command = OwnJvm.command();
     command.addAll(

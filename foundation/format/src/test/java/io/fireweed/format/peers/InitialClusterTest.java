@@ -7,11 +7,13 @@ import io.fireweed.format.fault.RefusedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Accepted and refused as etcd 3.4.23 and 3.5.30 do; the messages are theirs.
+@Tag("formats")
 class InitialClusterTest {
   private static final Map<String, String> ADDRESSES =
       Map.of("a.example", "10.0.0.1", "10.0.0.1", "10.0.0.1");

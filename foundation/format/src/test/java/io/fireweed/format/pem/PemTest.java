@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The files were made by openssl: `everything.pem` holds the words of `-text`, parameters, a key,
 /// the certificate of its authority, and only then its own.
+@Tag("formats")
 class PemTest {
   private static byte[] file(String name) throws IOException {
     try (InputStream in = PemTest.class.getResourceAsStream(name)) {

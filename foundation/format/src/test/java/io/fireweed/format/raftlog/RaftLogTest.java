@@ -8,8 +8,10 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.format.wire.ProtoReader;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class RaftLogTest {
   private static final Origin HERE = new Origin("test", 0);
 

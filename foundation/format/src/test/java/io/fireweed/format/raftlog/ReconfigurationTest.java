@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.format.raftlog.ConfChangeV2.Single;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class ReconfigurationTest {
   private static final ConfState THREE = ConfState.ofVoters(List.of(1L, 2L, 3L));
 

@@ -12,11 +12,13 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rows are those of etcd 3.5.16, with shorter ids. Member 2 was promoted, and member 3 was
 /// not.
+@Tag("formats")
 class DbMembersTest {
   private static final List<String> ROWS =
       List.of(

@@ -8,10 +8,12 @@ import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("formats")
 class JsonRowTest {
   private static final Origin WHERE = new Origin("db: bucket members", 77);
 

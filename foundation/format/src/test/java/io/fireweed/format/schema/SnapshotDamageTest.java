@@ -19,8 +19,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
+@Tag("gate")
 class SnapshotDamageTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 

@@ -23,12 +23,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every `.snap` that a real etcd wrote, read, and written again byte for byte.
+@Tag("formats")
 class SnapFileGoldenTest {
   private static final String RESTORED =
       "v34-restored/m1/member/snap/0000000000000001-0000000000000003.snap";

@@ -3,10 +3,12 @@ package io.fireweed.format.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("formats")
 class GoIntegerTest {
   @ParameterizedTest
   @CsvSource({

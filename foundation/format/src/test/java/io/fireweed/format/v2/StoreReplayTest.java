@@ -17,11 +17,13 @@ import io.fireweed.format.wire.ProtoWriter;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a real server cannot easily be brought to write.
+@Tag("formats")
 class StoreReplayTest {
   private static final long NOW = 1_700_000_000_000_000_000L;
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -21,17 +20,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real etcd reads our log, and we read the log of a running etcd.
+@Tag("formats")
+@Tag("gate")
 class GoEtcdIT {
   private static final int VALUE_BYTES = 1_040_000;
   private static final int PUTS = 70;
 
   private final Disk disk = new LocalDisk();
 
-  private final EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
+  private final EtcdPrograms programs = EtcdPrograms.assumeLenient().getFirst();
   @TempDir Path temporary;
 
   @Test
@@ -76,7 +78,7 @@ class GoEtcdIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void weReadTheLogOfARunningEtcdAcrossACut() throws Exception {
     Path dataDir = temporary.resolve("s1");
     MemberDir member = MemberDir.of(dataDir);

@@ -14,10 +14,13 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Files made to keep a reader busy or to make it allocate.
+@Tag("formats")
+@Tag("gate")
 class HostileWalTest {
   private static final int FILE_BYTES = 8 << 20;
   private static final Duration LIMIT = Duration.ofSeconds(60);

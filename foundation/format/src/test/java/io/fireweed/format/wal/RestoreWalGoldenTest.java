@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The log of a restored member, byte for byte as the restore tools of four releases wrote it.
+@Tag("formats")
 class RestoreWalGoldenTest {
   private static final long M1 = 0xb71f75320dc06a6cL;
   private static final long M2 = 0x11bff47b8baf3ee9L;

@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The log ends at 7896; entry 17 is the record at 1648, the state records of 17, 18, 19 are at
 /// 7704, 7784, 7864, entries 18 and 19 at 7736 and 7816.
+@Tag("formats")
 class WalDamageTest {
   private static final long VOTE = 1218514879433261836L;
 

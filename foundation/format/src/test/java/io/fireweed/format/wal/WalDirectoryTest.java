@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Segments that are missing, doubled, misnamed, empty, or no files at all.
+@Tag("formats")
 class WalDirectoryTest {
   private static final int ENTRIES = 40;
 

@@ -15,10 +15,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A small real log cut at every byte, and with every byte changed (every third in the gate).
+@Tag("formats")
+@Tag("gate")
 class WalFlipTest {
   /// End of the records of the vector, whose last entry is 10.
   private static final int END = 976;

@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every WAL that a real etcd wrote, read record for record and written again byte for byte.
+@Tag("formats")
 class WalGoldenTest {
   private final Disk disk = new LocalDisk();
 

@@ -20,12 +20,14 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Random logs with overwritten tails, cuts and received snapshots, whole and damaged, against a
 /// list in memory. One seed alone: `./dev test format WalHistoryPropertyTest -Dseed=N`.
+@Tag("formats")
 class WalHistoryPropertyTest {
   private static final WalMetadata METADATA = new WalMetadata(7, 8);
   private static final int SEEDS = TestTier.rounds(10, 40);

@@ -3,8 +3,10 @@ package io.fireweed.format.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.foreign.MemorySegment;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class BytesTest {
   @Test
   void orderIsUnsigned() {

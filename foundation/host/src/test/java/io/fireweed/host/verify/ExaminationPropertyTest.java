@@ -27,10 +27,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The quick look and the thorough one agree, on what etcd wrote and on what somebody has changed.
+@Tag("formats")
 class ExaminationPropertyTest {
   private static final int ROUNDS = TestTier.rounds(40, 400);
   private static final List<String> DBS =

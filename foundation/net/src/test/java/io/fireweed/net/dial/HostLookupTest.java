@@ -2,9 +2,11 @@ package io.fireweed.net.dial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("formats")
 class HostLookupTest {
   @ParameterizedTest
   @CsvSource({

@@ -2,9 +2,11 @@ package io.fireweed.net.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("formats")
 class ExpositionTextTest {
   /// As Go's `strconv.FormatFloat(x, 'g', -1, 64)` has it.
   @ParameterizedTest

@@ -32,10 +32,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A port between its being bound and its being served.
+@Tag("formats")
+@Tag("gate")
+@Isolated
 class BoundPortTest {
   private static final HttpRoutes WELL =
       (head, reply) -> {

@@ -7,7 +7,6 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RawHttp2;
-import io.fireweed.fixtures.Slow;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.Socket;
@@ -16,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that send too much: their connection ends, and others hardly notice.
+@Tag("formats")
 class FloodTest {
   private static final long PATIENCE_SECONDS = 60;
 
@@ -141,7 +142,7 @@ class FloodTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void idleConnectionsCostLittle() throws Exception {
     int count = 2_000;
     try (OpenPort port = OpenPort.plain();

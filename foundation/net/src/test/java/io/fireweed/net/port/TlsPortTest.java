@@ -9,7 +9,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.PortTlsOptions;
 import java.io.IOException;
@@ -26,9 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("formats")
+@Tag("gate")
 class TlsPortTest {
   @TempDir static Path directory;
 
@@ -93,7 +95,7 @@ class TlsPortTest {
 
   /// For the time in which clients are changed over, one port is listed under both schemes.
   @Test
-  @Slow
+  @Tag("release")
   void onePortSpeaksWithTlsAndWithout() throws Exception {
     int number = FreePorts.one();
     PortOptions secure =
@@ -281,7 +283,7 @@ class TlsPortTest {
 
   /// Key first, then words, the authority's certificate and the member's own.
   @Test
-  @Slow
+  @Tag("release")
   void oneFileMayHoldKeyAndCertificates() throws Exception {
     Path all = directory.resolve("all.pem");
     Files.writeString(
@@ -301,7 +303,7 @@ class TlsPortTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aKeyOfAnyKindIsRead() throws Exception {
     Identity pkcs8 = ours.issueToServer(Authority.KeyForm.RSA_PKCS8);
     try (OpenPort port =

@@ -6,9 +6,11 @@ import io.fireweed.fixtures.Authority;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("formats")
 class CertificateTrustTest {
   private static final String KIND = "ECDHE_ECDSA";
 

@@ -6,9 +6,11 @@ import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.raftlog.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Neighbouring entries behave like a list, however they grow, are cut and dropped.
+@Tag("server")
 class EntryBufferPropertyTest {
   @Test
   void theBufferDoesWhatAListDoes() {

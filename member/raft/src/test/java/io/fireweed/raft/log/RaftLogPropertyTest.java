@@ -15,11 +15,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One log in three places, stored, being written and not handed out yet, reads as the one list
 /// that it is, whatever is appended, contradicted, committed, compacted or replaced, and however
 /// late the disk answers.
+@Tag("server")
 class RaftLogPropertyTest {
   private static final int EVENTS = 150;
 

@@ -15,9 +15,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever changes are asked for, in whatever order, the group stays one.
+@Tag("server")
 class ConfigurationChangePropertyTest {
   private static final int ROUNDS = 1_000;
   private static final int CHANGES = 60;

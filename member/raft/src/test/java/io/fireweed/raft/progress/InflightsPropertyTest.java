@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.fixtures.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The ring of appends under way does what a plain list would.
+@Tag("server")
 class InflightsPropertyTest {
   private record Sent(long index, long size) {}
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever a member answers, and in whatever order answers come, the leader's picture of it holds.
+@Tag("server")
 class ProgressPropertyTest {
   private static final int EVENTS = 200;
 

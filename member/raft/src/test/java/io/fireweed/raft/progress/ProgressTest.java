@@ -2,8 +2,10 @@ package io.fireweed.raft.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class ProgressTest {
   /// Found by the simulator: the refusal of a probe that was sent before the snapshot came late. As
   /// in etcd it moves `next`, which means nothing until the snapshot is done.

@@ -9,9 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Quorums decide what one finds by trying everything.
+@Tag("server")
 class QuorumPropertyTest {
   private static final int ROUNDS = 4_000;
   private static final int MAX_VOTERS = 11;

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Every scripted trace gives exactly the text it says.
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestFactory;
 /// The scripts of etcd's own core are read from the folder that `-Draft.scripts=DIR` names. With
 /// `-Draft.scripts.rewrite=DIR` instead of comparing, every script in `DIR` is rewritten with what
 /// it gives now: for the reviewer of the difference.
+@Tag("server")
 class RaftScriptsGoldenTest {
   private static final String FOLDER = System.getProperty("raft.scripts", "");
   private static final String REWRITTEN = System.getProperty("raft.scripts.rewrite", "");

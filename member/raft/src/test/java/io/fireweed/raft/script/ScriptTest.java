@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The language of the scripts: what is not of it fails, and does not pass for agreement.
+@Tag("server")
 class ScriptTest {
   @TempDir Path folder;
 

@@ -14,8 +14,11 @@ import io.fireweed.raft.message.PeerMessage;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
+@Tag("gate")
 class MessageCodecPropertyTest {
   private static final Origin ORIGIN = new Origin("peer 2", 0);
 

@@ -25,11 +25,13 @@ import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.raft.message.ReadMessage.ReadIndexReply;
 import io.fireweed.raft.message.ReadMessage.ReadIndexRequest;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("server")
 class MessageCodecTest {
   private static final Origin ORIGIN = new Origin("peer 2", 100);
   private static final Bytes A = Bytes.ofUtf8("a");

@@ -3,7 +3,6 @@ package io.fireweed.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// they say to each other is read, and written again to the same bytes.
 ///
 /// `-Draft.record=DIR` writes a few messages of each kind into a file there.
+@Tag("server")
+@Tag("gate")
 class PeerTrafficIT {
   /// What the course of events cannot do without.
   private static final Set<String> EXPECTED =
@@ -52,7 +54,7 @@ class PeerTrafficIT {
 
   @ParameterizedTest
   @CsvSource({"3.4, V3_4", "3.5, V3_5"})
-  @Slow
+  @Tag("release")
   void everyMessageOfARealClusterIsReadAndWrittenAgainToTheSameBytes(
       String version, WireRelease release) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume(version);
@@ -66,7 +68,7 @@ class PeerTrafficIT {
   }
 
   /// Streams are translated between the members; so 3.4 and 3.5 read what newer members would send
-  /// them, and what Fireweed does. Without `-Dslow=true` only the newest meets the newest.
+  /// them, and what Fireweed does. In the gate only the newest meets the newest.
   @ParameterizedTest
   @MethodSource("newerForms")
   void realMembersUnderstandTheFormsOfNewerReleases(String version, WireRelease into)
@@ -88,7 +90,7 @@ class PeerTrafficIT {
 
   static Stream<Arguments> newerForms() {
     Arguments newest = Arguments.of("3.5", WireRelease.V3_7);
-    return TestTier.isSlow()
+    return TestTier.isPastGate()
         ? Stream.of(
             newest,
             Arguments.of("3.5", WireRelease.V3_6),

@@ -8,11 +8,13 @@ import io.fireweed.format.wire.Origin;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.raft.wire.RecordedMessages.Recorded;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Messages that real members sent, where no etcd is installed.
+@Tag("server")
 class RecordedMessagesGoldenTest {
   private static final Origin ORIGIN = new Origin("recorded message", 0);
 

@@ -3,8 +3,10 @@ package io.fireweed.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class GuessesTest {
   private long nanos;
   private final Guesses guesses = new Guesses(() -> nanos);

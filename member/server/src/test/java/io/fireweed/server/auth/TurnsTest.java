@@ -7,8 +7,10 @@ import io.fireweed.server.auth.Turns.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class TurnsTest {
   private static final int CAPACITY = 4;
 

@@ -30,12 +30,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member stops when its files are taken away, and never for what it does to them itself.
+@Tag("server")
 class DataFileWatchTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String FIRST_SEGMENT = "member/wal/0000000000000000-0000000000000000.wal";

@@ -18,10 +18,12 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Iterator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What settings say about defragmentation.
+@Tag("server")
 class DefragmentingTest {
   private static final int VALUE_BYTES = 1_000_000;
 

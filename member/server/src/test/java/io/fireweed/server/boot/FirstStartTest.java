@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Members without data, beside others that answer what a test says. The refusals are etcd's, word
 /// for word; those of 3.4.23 were compared with it.
+@Tag("server")
 class FirstStartTest {
   private static final LocalDisk DISK = new LocalDisk();
   private static final String A = "http://127.0.0.1:12381";

@@ -3,6 +3,7 @@ package io.fireweed.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
@@ -35,12 +36,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Member 1 of three is forced, with entries in its log that are not known to be committed.
+@Tag("server")
+@Tag("gate")
 class ForcedClusterTest {
   private static final String FORCE = "--force-new-cluster";
   private static final int FOUNDERS = 3;
@@ -130,7 +134,7 @@ class ForcedClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   @GateCases(2)
   void etcdGoesOnWithTheTail(String release) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume(release);

@@ -9,7 +9,6 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
-import io.fireweed.fixtures.Slow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
@@ -25,11 +24,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Answers of more than a member can hold at once that no range call asks for.
-@Slow
+@Tag("server")
+@Tag("release")
 class HugeAnswersIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final int CLIENTS = 8;

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
-import io.fireweed.fixtures.Slow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -16,11 +15,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Reads without a limit of more than a member can hold at once.
-@Slow
+@Tag("server")
+@Tag("release")
 class HugeRangeIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final int CLIENTS = 8;

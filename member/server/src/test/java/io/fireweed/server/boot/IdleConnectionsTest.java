@@ -8,7 +8,6 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
-import io.fireweed.fixtures.Slow;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.util.internal.PlatformDependent;
@@ -17,13 +16,15 @@ import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Many clients that are connected and say nothing: half of them speak HTTP/2, half HTTP/1.1.
+@Tag("server")
+@Tag("release")
 @Timeout(600)
-@Slow
 class IdleConnectionsTest {
   private static final int COUNT = 10_000;
 

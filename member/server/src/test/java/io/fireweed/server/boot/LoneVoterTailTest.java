@@ -32,11 +32,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a lone voter has in its log is committed, whatever its last state record says: that one is
 /// written later, and a crash may lose it.
+@Tag("server")
 class LoneVoterTailTest {
   private static final long NEWCOMER = 99;
 

@@ -43,10 +43,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `/metrics` of a running member says after some work.
+@Tag("server")
 class MemberMetricsTest {
   @TempDir Path temporary;
 

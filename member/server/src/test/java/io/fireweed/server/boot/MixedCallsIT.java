@@ -35,7 +35,6 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.config.MemberConfig;
 import io.grpc.ManagedChannel;
@@ -62,6 +61,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,8 +69,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two members of ours and one of etcd in one cluster: whoever leads, clients of every member are
 /// answered alike.
+@Tag("server")
+@Tag("release")
 @Timeout(600)
-@Slow
 class MixedCallsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final long LEASE = 7;

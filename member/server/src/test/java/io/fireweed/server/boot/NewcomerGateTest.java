@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Member 3 holds three entries of the founding; the cluster may or may not know it from before.
+@Tag("server")
 class NewcomerGateTest {
   private static final long FOUNDED = 3;
 

@@ -36,11 +36,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Our member beside a real one: other members get the same answers of both on the peer port.
+@Tag("server")
+@Tag("gate")
 class PeerAnswersIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long LEASE = 0x1a83a285b583c503L;

@@ -16,10 +16,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is told at `--listen-peer-urls`, and what is asked of TLS before a member starts.
+@Tag("server")
 class PeerPortTest {
   @TempDir Path temporary;
 

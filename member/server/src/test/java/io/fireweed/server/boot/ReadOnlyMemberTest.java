@@ -12,10 +12,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A member with `--fireweed-read-only`, asked through its gateway.
+@Tag("server")
 class ReadOnlyMemberTest {
   private static final String READ_ONLY = "--fireweed-read-only";
   private static final String PUT = "{\"requestPut\":{\"key\":\"aw==\"}}";

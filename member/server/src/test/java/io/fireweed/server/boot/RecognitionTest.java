@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members 1 and 2 founded a cluster with 3, which has never begun. 4 came later.
+@Tag("server")
 class RecognitionTest {
   private static final String FIRST = "http://127.0.0.1:12381";
   private static final String SECOND = "http://127.0.0.1:12382";

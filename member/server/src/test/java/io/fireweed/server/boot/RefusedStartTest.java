@@ -23,10 +23,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A start that is refused leaves every file of its directory as it was, byte for byte.
+@Tag("server")
+@Tag("gate")
 class RefusedStartTest {
   private static final LocalDisk DISK = new LocalDisk();
 

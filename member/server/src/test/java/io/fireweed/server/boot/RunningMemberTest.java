@@ -9,7 +9,6 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
@@ -37,10 +36,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Starts, stops and refusals of one member in this process.
+@Tag("server")
 class RunningMemberTest {
   @TempDir Path temporary;
 
@@ -117,7 +118,7 @@ class RunningMemberTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void raftSnapshotsAreTakenAndAMemberStartsBehindThem() throws Exception {
     for (int life = 0; life < 3; life++) {
       try (RunningMember member = start("--snapshot-count=50");

@@ -13,7 +13,6 @@ import io.fireweed.api.rpc.lock.LockGrpc;
 import io.fireweed.api.rpc.lock.UnlockRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.config.MemberConfig;
 import io.grpc.ManagedChannel;
@@ -26,10 +25,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members in this process that find each other over their peer ports.
+@Tag("server")
+@Tag("gate")
 class ThreeMembersTest {
   @TempDir Path work;
   private String token = "first";
@@ -94,7 +96,7 @@ class ThreeMembersTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aNewClusterIsFoundedInPlaceOneMemberAtATime() throws Exception {
     ClusterPlan plan = ClusterPlan.of(3);
     openAll(plan);

@@ -20,10 +20,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Bytes that are no message, in the words of etcd 3.5.30.
+@Tag("server")
+@Tag("gate")
+@Isolated
 class UnreadableRequestsTest {
   private static final byte[] CUT = {0x0a, 5, 'a'};
   private static final byte[] NO_TAG = {7};

@@ -25,12 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Leases for clients of a member that leads, follows, or lags behind.
+@Tag("server")
 class LeaseTimesTest {
   private static final Duration LIMIT = Duration.ofSeconds(7);
   private static final long LEASE = 0x1a83a285b583c503L;

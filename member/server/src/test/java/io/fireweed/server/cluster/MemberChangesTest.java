@@ -24,12 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Changes of members, and their refusals, beside others that answer as told.
+@Tag("server")
 class MemberChangesTest {
   private static final Duration LIMIT = Duration.ofSeconds(7);
   private static final Duration LONG = Duration.ofMinutes(1);

@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What other members may answer, and what is made of it.
+@Tag("server")
 class PeerQuestionsTest {
   private static final String URL = "http://a:2380";
   private static final Duration LIMIT = Duration.ofSeconds(1);

@@ -13,9 +13,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every limit of the strict check, at it and below.
+@Tag("server")
 class QuorumGuardTest {
   private static final Duration LONG = QuorumGuard.PATIENCE;
   private static final Duration SHORT = LONG.minusMillis(1);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Which version a cluster gets, and in which form it is written, by who stands in it.
 ///
 /// Members are listed as `3.5.30` for one of etcd's own, `ours`, and `-` for one that is silent.
+@Tag("server")
 class VersionRulesTest {
   private static final EtcdVersion V3_7 = new EtcdVersion(3, 7, 0);
 

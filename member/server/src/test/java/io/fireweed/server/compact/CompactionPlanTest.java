@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Plans are asked at every interval, the store moving by one revision a look.
+@Tag("server")
 class CompactionPlanTest {
   private static List<String> compactions(CompactionPlan plan, int looks) {
     List<String> made = new ArrayList<>();

@@ -14,8 +14,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class SrvRecordsTest {
   @Test
   void endpointsComeByPriorityEncryptedOnesFirst() throws IOException {

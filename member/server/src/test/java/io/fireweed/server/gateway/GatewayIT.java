@@ -8,7 +8,6 @@ import com.google.gson.JsonStreamParser;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.boot.RunningMember;
 import io.fireweed.server.config.MemberConfig;
@@ -24,11 +23,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The same requests to a real etcd's gateway and to a member's, one after another.
-@Slow
+@Tag("server")
+@Tag("release")
 class GatewayIT {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

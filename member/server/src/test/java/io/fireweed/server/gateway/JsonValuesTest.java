@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class JsonValuesTest {
   private static List<String> cut(String body, int pieceBytes) throws BadJsonException {
     JsonValues values = new JsonValues(1_000);

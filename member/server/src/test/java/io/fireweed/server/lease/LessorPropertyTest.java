@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A lessor beside a table of ends that is looked through whole at every step.
+@Tag("server")
 class LessorPropertyTest {
   private static final long EXTENSION_MILLIS = 1000;
   private static final int STEPS = 4000;

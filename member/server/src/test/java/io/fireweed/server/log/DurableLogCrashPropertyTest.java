@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A crash before any write, synchronization, rename or deletion in the life of a log: what was
 /// promised is there, what was not is there wholly or not, and the log goes on. One seed alone:
 /// `./dev test server DurableLogCrashPropertyTest -Dseed=N`.
+@Tag("server")
 class DurableLogCrashPropertyTest {
   private static final int SEEDS = TestTier.rounds(1, 60);
   private static final int STEPS = 30;

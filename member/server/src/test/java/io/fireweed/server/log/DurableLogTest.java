@@ -30,9 +30,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("server")
 class DurableLogTest {
   private static final WalMetadata METADATA = new WalMetadata(1, 2);
   private static final LogOptions SMALL = new LogOptions(Dialect.EXPLICIT_ZEROS, 4096, 10, 2, 2);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// the log's end cut off, or not. A log that is whole is opened whatever the mark says; one that
 /// lacks what was promised is refused if the mark was kept. One seed alone: `./dev test server
 /// DurableMarkPropertyTest -Dseed=N`.
+@Tag("server")
 class DurableMarkPropertyTest {
   private static final int SEEDS = TestTier.rounds(1, 60);
   private static final int STEPS = 30;

@@ -26,9 +26,11 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("server")
 class DurableMarkTest {
   private static final WalMetadata METADATA = new WalMetadata(1, 2);
   private static final int SLOT = 4096;

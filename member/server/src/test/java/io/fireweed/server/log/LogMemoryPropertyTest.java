@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What the core reads is the same whether entries are in memory or in the files alone. One seed
 /// alone: `./dev test server LogMemoryPropertyTest -Dseed=N`.
+@Tag("server")
 class LogMemoryPropertyTest {
   @ParameterizedTest(name = "-Dseed={0}")
   @MethodSource("io.fireweed.server.log.DurableLogCrashPropertyTest#seeds")

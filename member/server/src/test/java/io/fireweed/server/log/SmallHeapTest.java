@@ -2,7 +2,6 @@ package io.fireweed.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.raftlog.Entry;
@@ -17,11 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A log many times as large as the heap is written, opened and read.
-@Slow
+@Tag("server")
+@Tag("release")
 class SmallHeapTest {
   private static final int ENTRIES = 300;
   private static final int ENTRY_BYTES = 1 << 20;

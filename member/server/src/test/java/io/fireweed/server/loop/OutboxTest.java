@@ -11,8 +11,10 @@ import io.fireweed.raft.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class OutboxTest {
   @Test
   void appendsThatFollowEachOtherAreJoinedForEachMember() {

@@ -3,11 +3,9 @@ package io.fireweed.server.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfChangeType;
 import io.fireweed.format.raftlog.Dialect;
@@ -37,20 +35,19 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A loop with one voter on a durable log, under many clients and crashes.
+@Tag("server")
 class RaftLoopTest {
   private static final int CLIENTS = 16;
   private static final int CRASHES = TestTier.rounds(6, 12);
   private static final LogOptions OPTIONS =
       new LogOptions(Dialect.EXPLICIT_ZEROS, 16 << 10, 50, 2, 2);
   private static final MemberDir MEMBER = MemberDir.of(Path.of("/m"));
-
-  @TempDir Path temporary;
 
   @ParameterizedTest
   @EnumSource(CrashDisk.Crash.class)
@@ -90,44 +87,6 @@ class RaftLoopTest {
       }
     }
     assertThat(disk.forceCount() - before).isLessThan(proposals);
-  }
-
-  /// Not an assertion about speed: it prints what this machine does.
-  @Test
-  @Slow
-  void throughputOnThisMachine() throws Exception {
-    Disk disk = new LocalDisk();
-    MemberDir member = MemberDir.of(temporary.resolve("m"));
-    bootstrap(disk, member);
-    try (DurableLog log = DurableLog.open(disk, member, LogOptions.DEFAULT).log()) {
-      KeptEntries application = new KeptEntries();
-      try (RaftLoop loop = start(log, application)) {
-        application.leads.get(60, TimeUnit.SECONDS);
-        for (int clients : new int[] {1, 64, 512}) {
-          long perSecond = throughput(loop, application, clients);
-          System.err.println("raft loop, " + clients + " clients: " + perSecond + " entries/s");
-          assertThat(perSecond).isPositive();
-        }
-      }
-    }
-  }
-
-  private static long throughput(RaftLoop loop, KeptEntries application, int clients)
-      throws InterruptedException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-    ConcurrentLinkedQueue<Bytes> done = new ConcurrentLinkedQueue<>();
-    run(
-        clients,
-        client -> {
-          for (int i = 0; System.nanoTime() < end; i++) {
-            put(
-                loop,
-                application,
-                Bytes.ofUtf8(clients + "/" + client + "/" + i + "v".repeat(256)));
-            done.add(Bytes.EMPTY);
-          }
-        });
-    return done.size();
   }
 
   private static void live(CrashDisk disk, int life, ConcurrentLinkedQueue<Bytes> acknowledged)

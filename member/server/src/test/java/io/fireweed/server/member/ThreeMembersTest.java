@@ -49,10 +49,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members in one process, with their own logs and states.
+@Tag("server")
+@Tag("gate")
 class ThreeMembersTest {
   private static final int COUNT = 3;
   private static final long PATIENCE_SECONDS = 120;

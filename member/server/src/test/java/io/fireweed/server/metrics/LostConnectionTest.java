@@ -15,9 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A client that goes without a word, as a killed one does.
+@Tag("server")
 class LostConnectionTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String WATCH =

@@ -13,10 +13,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The names, types and buckets of a real etcd, asked for.
+@Tag("server")
+@Tag("gate")
 class MetricsIT {
   @Test
   void whatEtcdHasFromTheStartWeHave(@TempDir Path directory) throws Exception {

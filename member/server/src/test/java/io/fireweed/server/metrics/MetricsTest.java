@@ -8,8 +8,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class MetricsTest {
   private static String text(Metrics metrics) {
     return new String(metrics.page().text(), StandardCharsets.UTF_8);

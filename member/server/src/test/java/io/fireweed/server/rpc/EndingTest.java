@@ -19,9 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever happens while a call is answered, the client hears of it.
+@Tag("server")
 class EndingTest {
   /// What a client is told by a service that answers so.
   private static Status told(Consumer<StreamObserver<StatusResponse>> service) throws IOException {

@@ -21,11 +21,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Leases by the clock on the wall: for seconds, because etcd has none shorter.
+@Tag("server")
+@Tag("gate")
 @Timeout(300)
 class LeaseExpiryTest {
   private static final long KEPT_SECONDS = 5;

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class RowsReplyTest {
   @Test
   void itsBytesAreThoseOfAMessageThatIsWrittenAtOnce() throws IOException {

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A db outgrows its quota by entries that another member let pass.
+@Tag("server")
 class DbRoomTest {
   private static final int VALUE_BYTES = 1000;
 

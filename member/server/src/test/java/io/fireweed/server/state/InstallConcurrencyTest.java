@@ -3,7 +3,6 @@ package io.fireweed.server.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.raftlog.Entry;
@@ -28,12 +27,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower gets snapshots at random moments, while clients read, watch and hash, and compactions
 /// and a rewrite of the db are under way.
-@Slow
+@Tag("server")
+@Tag("release")
 class InstallConcurrencyTest {
   private static final int ENTRIES = 3_000;
 

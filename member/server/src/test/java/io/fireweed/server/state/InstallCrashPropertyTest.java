@@ -3,7 +3,6 @@ package io.fireweed.server.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.RaftSnapshot;
@@ -16,11 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The power fails, or the disk does, at every event while a leader's snapshot takes the place of a
 /// member's state. Its log begins after the snapshot then, so there is no way back.
+@Tag("server")
+@Tag("gate")
 class InstallCrashPropertyTest {
   private static final int ROUNDS = 1;
   private static final int ENTRIES = 90;
@@ -50,7 +52,7 @@ class InstallCrashPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void afterAFailureOfAnyEventTheNextStartHasItAll() {
     SeededRandom.check(
         ROUNDS,

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower learns of a change of rights only through the leader's snapshot.
+@Tag("server")
 class InstalledRightsTest {
   private final List<Entry> log = new ArrayList<>(RandomRequests.ofMember(new Random(1), 1, 1));
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.PutRequest;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.bbolt.ReadTx;
@@ -27,10 +26,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One thread applies; others read, scan, hash, copy and rewrite the db at the same time.
+@Tag("server")
 class LiveStateConcurrencyTest {
   private static final int ENTRIES = 6_000;
 
@@ -76,7 +77,7 @@ class LiveStateConcurrencyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void hashOfTheNewestRevisionIsNotRefusedWhenACompactionOvertakesIt() throws Exception {
     StateOptions options =
         new StateOptions(Duration.ofMillis(3), 200, 1, Duration.ofMillis(1), Durability.AT_CLOSE);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.fault.UnavailableException;
@@ -17,12 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The power fails, or the disk does, at every event of a member's life: while it makes its db,
 /// commits, deletes what a compaction left, or rewrites its db. What the log holds is applied
 /// again, and then the db is that of a member to which nothing happened.
+@Tag("server")
+@Tag("gate")
 class LiveStateCrashPropertyTest {
   private static final int ROUNDS = TestTier.rounds(1, 6);
   private static final int ENTRIES = 120;
@@ -55,7 +57,7 @@ class LiveStateCrashPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void afterAFailureOfAnyEventNothingMoreIsPromised() {
     SeededRandom.check(
         ROUNDS,

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A running state against a replay of the same log by the way that tools take.
+@Tag("server")
 class LiveStatePropertyTest {
   @TempDir Path work;
 

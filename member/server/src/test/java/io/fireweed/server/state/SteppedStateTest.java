@@ -17,10 +17,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A state without a thread, driven in virtual time.
+@Tag("server")
 class SteppedStateTest {
   private static final Path DB = Path.of("/data/db");
   private static final long MILLI = 1_000_000;

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Questions to a member that answers whatever a test lets it.
+@Tag("server")
 class DialledClientTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

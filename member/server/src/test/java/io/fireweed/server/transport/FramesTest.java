@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Frames against the bytes of real members, and against each other.
+@Tag("server")
 class FramesTest {
   private static final int MAX = 1 << 20;
   private static final long LEADER = 0xfde4ae46d0bcbe18L;

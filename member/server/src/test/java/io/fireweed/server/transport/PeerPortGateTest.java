@@ -20,10 +20,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Who is let in at the peer port, and what the others are told, in texts that callers compare.
+@Tag("server")
 class PeerPortGateTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final PeerMessage BEAT = new Heartbeat(1, 2, 3, 0, Bytes.EMPTY);

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members that prove to each other who they are.
+@Tag("server")
 class PeerTlsTest {
   private static final Duration SOON = Duration.ofMinutes(1);
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TcpRelay;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
@@ -26,10 +25,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Two transports that speak to each other over loopback.
+@Tag("server")
+@Tag("gate")
+@Isolated
 class PeerTransportTest {
   private static final Duration SOON = Duration.ofMinutes(1);
 
@@ -209,7 +213,7 @@ class PeerTransportTest {
 
   /// The first member's dials are taken and never answered, while the second's get through.
   @Test
-  @Slow
+  @Tag("release")
   void aMemberThatCannotBeDialledKeepsTheStreamsThatItOpened() throws Exception {
     AtomicInteger opened = new AtomicInteger();
     TcpRelay.Tap counting =

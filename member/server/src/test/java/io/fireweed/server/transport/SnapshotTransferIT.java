@@ -3,17 +3,18 @@ package io.fireweed.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A db that is many times larger than the heap of both sides.
-@Slow
+@Tag("server")
+@Tag("release")
 class SnapshotTransferIT {
   private static final int MEGABYTES = 400;
 

@@ -11,11 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The same client, word for word, against a real etcd and against us.
+@Tag("server")
+@Tag("gate")
 class WatchParityIT {
   @TempDir Path work;
 

@@ -8,17 +8,18 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What etcd cannot be asked quickly: rights, leaders, time, overload.
+@Tag("server")
 @Timeout(300)
 class WatchServiceTest {
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -210,7 +211,7 @@ class WatchServiceTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void answersThatNobodyReadsDoNotPileUp() throws IOException {
     try (WatchServer server = WatchServer.start()) {
       WatchSession session = WatchSession.openSlow(server.peer);

@@ -10,7 +10,6 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.storage.backend.BufferedBackend;
@@ -20,10 +19,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What clients are told has a limit; what is stored does not depend on it.
+@Tag("server")
 class AnswerBudgetTest {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
@@ -35,7 +36,7 @@ class AnswerBudgetTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRangeWithALimitIsCutLikeAnyOther() throws IOException {
     compare(new Random(192208746931263L));
   }

@@ -18,7 +18,6 @@ import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.backend.BufferedBackend;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// Where sorted rows tie, etcd promises no order, so only what they were sorted by is compared. A
 /// lease in an answer without values, which etcd left out later, is not.
-@Slow
+@Tag("server")
+@Tag("release")
 class AnswersIT {
   private static final int MAX_OPERATIONS = 128;
 

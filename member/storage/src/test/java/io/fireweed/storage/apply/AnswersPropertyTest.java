@@ -32,11 +32,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What clients are told, against a store that is too plain to be wrong: answers to changes, ranges
 /// at any revision and with any option, in slices and at once, through compactions and restarts.
+@Tag("server")
 class AnswersPropertyTest {
   private static final String VERSION = "3.7.1";
 

@@ -17,12 +17,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Logs of real members, played from nothing, against the dbs that those members wrote.
+@Tag("server")
 class ApplierGoldenTest {
   private static final String FIRST_SEGMENT = "0000000000000000-0000000000000000.wal";
 

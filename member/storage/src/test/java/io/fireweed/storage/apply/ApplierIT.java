@@ -8,7 +8,6 @@ import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.schema.EtcdBucket;
@@ -21,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real member under random load, killed: its log, played from nothing, gives the db that the
 /// member itself comes to. And the db it left behind, played on with its own log, gives the same.
-@Slow
+@Tag("server")
+@Tag("release")
 class ApplierIT {
   private static final List<EtcdBucket> COMPARED =
       List.of(

@@ -15,10 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Gatherers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random streams of requests against a store that is too plain to be wrong.
+@Tag("server")
+@Tag("gate")
 class ApplierPropertyTest {
   @TempDir Path work;
 

@@ -32,11 +32,13 @@ import java.util.Random;
 import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whether members may come, change and go is decided when the entry is applied, by each member for
 /// itself.
+@Tag("server")
 class MembershipApplyTest {
   @TempDir Path work;
 

@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What members of Go's let into the log, and ours would refuse: it does here what it does there,
 /// and never ends a member, neither at once nor when it reads its db again.
+@Tag("server")
 class OddEntriesTest {
   private static final Bytes NO_TEXT = Bytes.fromHex("ff");
   private static final Bytes LONG = Bytes.of(new byte[40_000]);

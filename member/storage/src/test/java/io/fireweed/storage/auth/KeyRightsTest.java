@@ -7,9 +7,11 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which ranges a set of granted intervals covers.
+@Tag("server")
 class KeyRightsTest {
   private static KeyRights readable(String... firstsAndEnds) {
     List<Permission> permissions = new ArrayList<>();

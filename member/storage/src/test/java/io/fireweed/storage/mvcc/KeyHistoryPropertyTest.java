@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An index with history against lists of revisions on the heap, over random changes and trims.
+@Tag("server")
 class KeyHistoryPropertyTest {
   private record Row(long main, int sub, boolean tombstone) {}
 

@@ -7,8 +7,11 @@ import io.fireweed.format.wire.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
+@Tag("gate")
 class KeyIndexLoadTest {
   @Test
   void aPrefixIsTheRangeOfTheKeysThatBeginWithIt() {

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The native index against a sorted map on the heap.
 ///
 /// Repeat a failure: `./dev test storage KeyIndexPropertyTest` with the seed it prints.
+@Tag("server")
 class KeyIndexPropertyTest {
   private static final int STEPS = 60_000;
 

@@ -2,15 +2,16 @@ package io.fireweed.storage.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class KeyIndexTest {
   @Test
-  @Slow
+  @Tag("release")
   void keysMadeToCollideAreStillFoundOnceEach() {
     List<Bytes> keys = colliding(3 * KeyHashPart.MAX_PROBES);
     try (KeyIndex index = new KeyIndex()) {
@@ -34,7 +35,7 @@ class KeyIndexTest {
 
   /// Everybody waits meanwhile.
   @Test
-  @Slow
+  @Tag("release")
   void noSingleKeyMakesTheTableOfKeysGrowByMuch() {
     KeyRecords records = new KeyRecords(new BlockArena(), KeyIndex.History.values()[0]);
     try (KeyHashTable table = new KeyHashTable(records)) {
@@ -64,7 +65,7 @@ class KeyIndexTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void memoryOfForgottenKeysIsUsedAgain() {
     try (KeyIndex index = new KeyIndex()) {
       long first = 0;

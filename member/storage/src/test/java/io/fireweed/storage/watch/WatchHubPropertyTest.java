@@ -7,7 +7,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
@@ -19,10 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories against a replay of everything that was ever written: what a watch promises is
 /// that it is ordered, unique, atomic, reliable, resumable and bookmarkable.
+@Tag("server")
 class WatchHubPropertyTest {
   @Test
   void everyWatcherGetsWhatAReplayGives() {
@@ -30,7 +31,7 @@ class WatchHubPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void longHistoriesAreCaughtUpInParts() {
     SeededRandom.check(
         3,

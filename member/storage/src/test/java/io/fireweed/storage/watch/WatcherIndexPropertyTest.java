@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The index against looking at every watcher.
+@Tag("server")
 class WatcherIndexPropertyTest {
   @Test
   void whoWatchesAKeyIsFound() {

@@ -9,7 +9,6 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.testkit.embedded.EmbeddedEtcd;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -26,9 +25,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("rules")
 class UnaryLoopTest {
   private static final Duration SPAN = Duration.ofMillis(400);
   private static final String PUT = "etcdserverpb.KV/Put";
@@ -44,7 +45,7 @@ class UnaryLoopTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void everyPutThatIsCountedIsARevisionOfEtcds() throws IOException {
     for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
       Path data = folder.resolve(programs.version());
@@ -57,7 +58,7 @@ class UnaryLoopTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void answersLargerThanAWindowArrive() throws IOException {
     try (EmbeddedEtcd ours = EmbeddedEtcd.start()) {
       requireLargeAnswers(address(ours));

@@ -23,9 +23,12 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What no code may do, whatever its module; and what `format`, `raft` and `storage` may not do.
+@Tag("rules")
+@Tag("gate")
 class CodeRulesTest {
   private static final String[] DETERMINISTIC = {
     ROOT + "format..", ROOT + "raft..", ROOT + "storage.."

@@ -16,11 +16,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Who may use whom: the arrows between modules, and the fences around vendors' types.
+@Tag("rules")
+@Tag("gate")
 class ModulesTest {
   private static final DescribedPredicate<JavaClass> OURS =
       JavaClass.Predicates.resideInAPackage("io.fireweed..");
@@ -108,6 +111,7 @@ class ModulesTest {
                 "format.schema..",
                 "agent.page..",
                 "kubernetes..",
+                "it.runner..",
                 "it.kubernetes..",
                 "store..",
                 "server..",

@@ -10,7 +10,13 @@ final class ProjectClasses {
   /// Written by generators, which keep no rules of ours.
   static final String[] GENERATED = {ROOT + "api..", "..jmh_generated.."};
 
-  private static final JavaClasses ALL = new ClassFileImporter().importPackages("io.fireweed");
+  /// Surefire has neither `bench` nor the tests of other modules on the class path, and `./dev`
+  /// has.
+  private static final JavaClasses ALL =
+      new ClassFileImporter()
+          .withImportOption(at -> at.contains("/tests/it/") || !at.contains("/test-classes/"))
+          .withImportOption(at -> !at.contains("/tests/bench/"))
+          .importPackages("io.fireweed");
 
   private ProjectClasses() {}
 

@@ -13,7 +13,6 @@ import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
@@ -39,14 +38,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What an agent tells: metrics, webhook and heartbeat; bursts, members that differ, drills.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class AgentAlarmsIT {
-  private static final io.fireweed.it.cluster.Kind GO = io.fireweed.it.cluster.Kind.GO_3_4;
+  private static final io.fireweed.it.cluster.Kind GO = io.fireweed.it.cluster.Kind.GO;
 
   @TempDir Path folder;
   private final List<String> posted = new CopyOnWriteArrayList<>();
@@ -148,7 +153,7 @@ class AgentAlarmsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theOldestAutomaticPinMakesRoomAndNoOther() throws IOException {
     try (Site site = new Site(folder, GO, 1);
         ObjectStore store = Stores.open(saver(site, "").location, Map.of())) {
@@ -182,7 +187,7 @@ class AgentAlarmsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anOutageBeginsAndEndsAnAlarmAndStopsTheHeartbeat() throws IOException {
     try (Site site = new Site(folder, GO, 1);
         RunningAgent agent = saver(site, "").agent().awaitWatching(1)) {
@@ -203,7 +208,7 @@ class AgentAlarmsIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
+  @Tag("release")
   void aMemberThatDiffersIsNamedWithRevisionAndKey(boolean isCompacted) throws IOException {
     try (Site site = new Site(folder, GO, 3)) {
       for (int i = 2; i <= 300; i++) {
@@ -241,7 +246,7 @@ class AgentAlarmsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void drillsPassFailAndBecomeOverdue() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       site.client().put("canary", "alive");

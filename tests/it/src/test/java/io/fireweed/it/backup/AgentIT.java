@@ -15,7 +15,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.it.cluster.Member;
@@ -32,15 +31,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What an agent stores of Go's etcd, and that it goes on.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class AgentIT {
-  private static final io.fireweed.it.cluster.Kind GO = io.fireweed.it.cluster.Kind.GO_3_4;
+  private static final io.fireweed.it.cluster.Kind GO = io.fireweed.it.cluster.Kind.GO;
 
   @TempDir Path folder;
 
@@ -101,7 +106,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCommandForAnotherClusterIsNotAnsweredWithTheAgents() throws IOException {
     try (Site site = new Site(folder, GO, 1);
         Site other = new Site(Files.createDirectory(folder.resolve("other")), GO, 1)) {
@@ -127,7 +132,7 @@ class AgentIT {
 
   /// A tick does not wait for a member that is slow to tell it, so it may take several.
   @Test
-  @Slow
+  @Tag("release")
   void ticksHaveTheTimesOfTheirLeases() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);
@@ -182,7 +187,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aSilentMemberIsLeftForAnother() throws IOException {
     try (Site site = new Site(folder, GO, 3);
         RunningAgent agent = saver(site).agent()) {
@@ -204,7 +209,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRevisionTooLargeForTheWatchIsStoredByAStep() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);
@@ -224,7 +229,7 @@ class AgentIT {
   /// The head is older than the copy, so only the ticks show it.
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  @Slow
+  @Tag("release")
   void aClusterThatLacksWhatTicksHoldBeginsANewHistory(int otherWrites) throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);
@@ -250,7 +255,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCompactionBeforeTheWatchEndsLeavesNoHole() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);
@@ -269,7 +274,7 @@ class AgentIT {
 
   /// The dead writer's claim is of the same cluster id, and beyond the new cluster.
   @Test
-  @Slow
+  @Tag("release")
   void theClaimOfAnEarlierHistoryStoresNothing() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver one = saver(site);
@@ -293,7 +298,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anotherAgentTakesTheTicksOver() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver one = saver(site);
@@ -318,7 +323,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aChangedPasswordIsReadAndAMistakeChangesNothing() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       site.etcdctl("user add root:one");
@@ -358,7 +363,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRenewedCertificateIsTakenWithoutARestart() throws IOException {
     Authority authority = Authority.create(folder, "ca");
     Authority.Identity good = authority.issue("root");
@@ -382,7 +387,7 @@ class AgentIT {
 
   @ParameterizedTest
   @EnumSource(io.fireweed.it.cluster.Kind.class)
-  @Slow
+  @Tag("release")
   void everyReleaseIsFollowedAndProven(io.fireweed.it.cluster.Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 3)) {
       Saver saver = saver(site);
@@ -400,7 +405,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDeletedWorkDirectoryIsMadeAnew() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);
@@ -417,7 +422,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCloneWithThisMachinesIdIsNoticedAtTheNextStep() throws IOException {
     try (Site site = new Site(folder, GO, 1);
         Site clone = new Site(Files.createDirectory(folder.resolve("clone")), GO, 1)) {
@@ -437,7 +442,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aClusterThatIsDownHoldsUpNoOther() throws IOException {
     try (Site site = new Site(folder, GO, 1);
         ServerSocket mute =
@@ -463,7 +468,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void signalsReloadAndStop() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);
@@ -498,7 +503,7 @@ class AgentIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aClockThatStepsBackNeitherHidesNorFeignsALag() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver saver = saver(site);

@@ -2,7 +2,6 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.restore.repository.KitText;
@@ -11,15 +10,17 @@ import io.fireweed.setup.kit.RecoveryKit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A running agent raises the alarm of a retired key, and follows the switch without a restart.
-@Slow
+@Tag("backup")
+@Tag("release")
 class AgentRekeyIT {
   @Test
   void whatItStoresAfterwardsNeedsTheNewKit(@TempDir Path folder) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backupSettings = ", every: 2s, witness: 4s, tick: 100ms";
       String oldKit = folder.resolve("old-kit.txt").toString();

@@ -7,7 +7,6 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.it.cluster.Kind;
@@ -18,18 +17,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// What a watch cannot give: leases, alarms, members, users and roles.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class ClusterMetadataIT {
   @TempDir Path folder;
 
   @Test
   void theHeadHasTheNamesOfTheMembers() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       assertThat(saver.head().notes("member-name"))
@@ -41,7 +46,7 @@ class ClusterMetadataIT {
 
   @Test
   void leaseThatWasNeverSeenGetsTheShortestTime() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       Client client = site.client();
       client.grant(1, 900);
@@ -63,9 +68,9 @@ class ClusterMetadataIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void leaseThatRanOutSinceCostsNoRevisionAndRunsOutAgainAfterARestore() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       relay.beforeNext(
@@ -94,7 +99,7 @@ class ClusterMetadataIT {
 
   @Test
   void leasesAreKnownAsTheNewestBaseHasThem() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       Client client = site.client();
@@ -116,7 +121,7 @@ class ClusterMetadataIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   @GateCases(1)
   void changeOfUsersOrRolesGivesABaseAndAUserWithoutRootIsToldSo(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {

@@ -3,18 +3,19 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.AgentAlarm;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.RecordedRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The machine that copies starts without the disk of its copy.
-@Slow
+@Tag("backup")
+@Tag("release")
 class CopyDiskIT {
   @TempDir Path folder;
 

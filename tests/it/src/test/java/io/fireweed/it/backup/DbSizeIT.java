@@ -15,7 +15,6 @@ import io.fireweed.archive.standby.Standby;
 import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.fixtures.DbSizes;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.host.Progress;
 import io.fireweed.it.cluster.Kind;
@@ -31,8 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,7 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// quota may keep free pages.
 ///
 /// Each test runs with values that fill a page in pairs, and with sizes that its seed chooses.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class DbSizeIT {
   private static final int VALUE_BYTES = 3 << 20;
   private static final int MOST_KEYS = 2000;
@@ -57,7 +61,7 @@ class DbSizeIT {
         random -> {
           Path round = Files.createTempDirectory(folder, "round");
           IntUnaryOperator sizes = sizes(arePairs, random);
-          try (Site site = new Site(round, Kind.GO_3_4, 1)) {
+          try (Site site = new Site(round, Kind.GO, 1)) {
             Saver saver = new Saver(round, site.urls());
             write(site, "base/", sizes);
             saver.backup();
@@ -81,11 +85,11 @@ class DbSizeIT {
 
   @Test
   void bumpBehindALargeValueLeavesNoSecondCopyOfIt() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "key/", _ -> 1900);
       site.client().put("large", "v".repeat(1_200_000));
-      Kind.GO_3_4
+      Kind.GO
           .programs()
           .etcdctl(List.of("--endpoints=" + site.urls().getFirst(), "defrag"))
           .requireSuccess();
@@ -111,7 +115,7 @@ class DbSizeIT {
           Path round = Files.createTempDirectory(folder, "round");
           Path dir = round.resolve("standby");
           IntUnaryOperator sizes = sizes(arePairs, random);
-          try (Site site = new Site(round, Kind.GO_3_4, 1);
+          try (Site site = new Site(round, Kind.GO, 1);
               Standby standby = new Standby(new StandbyFolder(dir, "prod"));
               Scratch scratch = new Scratch(round)) {
             Saver saver = new Saver(round, site.urls());
@@ -146,7 +150,7 @@ class DbSizeIT {
           IntUnaryOperator sizes = sizes(arePairs, random);
           try (Site site = new Site(folder, Kind.OURS, 1)) {
             write(site, "online/", sizes);
-            Kind.GO_3_4
+            Kind.GO
                 .programs()
                 .etcdctl(List.of("--endpoints=" + site.urls().getFirst(), "defrag"))
                 .requireSuccess();
@@ -164,7 +168,7 @@ class DbSizeIT {
   }
 
   private static int rounds(boolean arePairs) {
-    return arePairs ? 1 : TestTier.rounds(2);
+    return arePairs ? 1 : TestTier.rounds(1, 2);
   }
 
   private static IntUnaryOperator sizes(boolean arePairs, Random random) {

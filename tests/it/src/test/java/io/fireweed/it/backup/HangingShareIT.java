@@ -7,7 +7,6 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import java.io.IOException;
@@ -18,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A repository on a share that never answers. The share is a FUSE mount whose device nobody reads,
 /// in a mount namespace of its own.
-@Slow
+@Tag("backup")
+@Tag("release")
 class HangingShareIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String HANG =
@@ -37,7 +38,7 @@ class HangingShareIT {
     assumeTrue(Files.isWritable(Path.of("/dev/fuse")), "needs /dev/fuse");
     assumeTrue(run(List.of("unshare", "--mount", "true")).exitCode() == 0, "needs root");
     String share = folder.resolve("repo").toString();
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         LoggedProcess namespace =
             start(
                 "namespace",

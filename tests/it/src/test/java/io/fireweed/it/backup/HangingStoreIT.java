@@ -10,7 +10,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -23,13 +22,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// An agent whose store accepts requests and does not answer them. No request times out here.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class HangingStoreIT {
   @TempDir Path folder;
   private Site site;
@@ -44,7 +48,7 @@ class HangingStoreIT {
     server = StoreServer.s3Proxy(folder.resolve("store"));
     proxy = new FaultyProxy(server.port());
     proxy.treat(_ -> answer.join());
-    site = new Site(folder, Kind.GO_3_4, 1);
+    site = new Site(folder, Kind.GO, 1);
     saver = new Saver(folder, site.urls());
     saver.location = server.location("repo", proxy.port()) + "&timeout=10m";
     saver.environment = server.environment();

@@ -10,7 +10,6 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
@@ -38,12 +37,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the backup spares the cluster.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class HarmIT {
   @TempDir Path folder;
   @AutoClose private Site site;
@@ -52,13 +57,13 @@ class HarmIT {
 
   @BeforeEach
   void start() throws IOException {
-    site = new Site(folder, Kind.GO_3_4, 1);
+    site = new Site(folder, Kind.GO, 1);
     relay = new Relay(site);
     saver = new Saver(folder, relay.urls());
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void memberNeedNotCutAResponseOfSomeMegabytesIntoFragments() throws IOException {
     saver.backup();
     IntStream.range(0, 3).forEach(_ -> site.client().put("a", "v".repeat(1 << 20)));
@@ -76,7 +81,7 @@ class HarmIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void largeRevisionIsReadOnce(boolean isInABase) throws IOException {
     putKeys(2000, 10);
     saver.backup();
@@ -98,7 +103,7 @@ class HarmIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void deletionOfVeryManyKeysIsNotAskedForInFragments() throws IOException {
     putKeys(12_000, 800);
     saver.backup();
@@ -137,7 +142,7 @@ class HarmIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void manyNewLeasesAreReadFromASnapshot() throws IOException {
     saver.backup();
     site.grant(2500, 900);
@@ -152,7 +157,7 @@ class HarmIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void baseThatIsOnlyOldAndFailsIsNotAskedForInEveryRun() throws IOException {
     saver.backup();
     relay.broken.add("Snapshot");
@@ -232,7 +237,7 @@ class HarmIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLargeWatchThatOnlyLackOfRoomCausesIsTold() throws IOException {
     saver.client = ClientOptions.of(site.urls().getFirst());
     try (SmallDisk _ = SmallDisk.assume(saver.workDir, "150m")) {
@@ -269,7 +274,7 @@ class HarmIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRunWithoutRoomForItsBaseStillChecksTheSettings() throws IOException {
     try (SmallDisk _ = SmallDisk.assume(saver.workDir, "66m")) {
       saver.backup();

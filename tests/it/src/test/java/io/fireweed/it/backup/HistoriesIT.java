@@ -9,7 +9,6 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -26,21 +25,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A history ends when the cluster contradicts it, and only then.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class HistoriesIT {
   @TempDir Path folder;
 
   @Test
-  @Slow
+  @Tag("release")
   void aSecondMachineSkipsNoCheckOfAClusterThatWasNeverWrittenTo() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       new Saver(folder, site.urls()).backup();
       Saver second = new Saver(folder, site.urls());
       second.id = "two";
@@ -51,9 +56,9 @@ class HistoriesIT {
 
   /// Just after a recovery, a member may tell its status before it serves reads.
   @Test
-  @Slow
+  @Tag("release")
   void newClusterIdIsAcceptedFromTheOnlyMemberThatServesReads() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "a");
       String before = saver.backup().history();
@@ -74,10 +79,10 @@ class HistoriesIT {
 
   /// The last saved revision is the same in both, and a compaction has changed the hash.
   @ParameterizedTest
-  @CsvSource({"GO_3_4, abc, a!xcd....", "GO_3_5, az-, xz-!y....", "GO_3_4, az-, xz-!y...."})
-  @Slow
-  void compactionUpToTheSavedRevisionHidesNoOtherKeys(Kind kind, String before, String after)
-      throws IOException {
+  @CsvSource({"GO_3_4, abc, a!xcd....", "GO_FROM_3_5, az-, xz-!y....", "GO_3_4, az-, xz-!y...."})
+  @Tag("release")
+  void compactionUpToTheSavedRevisionHidesNoOtherKeys(
+      @Kind.Named Kind kind, String before, String after) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, before);
@@ -92,8 +97,8 @@ class HistoriesIT {
 
   /// A bump leaves a row without a key, which no compaction removes and no range gives.
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5", "OURS"})
-  @Slow
+  @MethodSource(Kind.EACH)
+  @Tag("release")
   void aRestoredClusterStaysOneHistoryUnderCompactions(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -128,9 +133,9 @@ class HistoriesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void wipedClusterIsSavedAndToldInEveryRunUntilTheOldHistoriesAreRemoved() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       Saver other = new Saver(folder, site.urls());
       other.id = "two";
@@ -159,7 +164,7 @@ class HistoriesIT {
   @ValueSource(strings = {"auto", "none"})
   @GateCases(1)
   void restoreAfterAWipeEndsTheComplaintOnEveryMachine(String bump) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       Saver other = new Saver(folder, site.urls());
       other.id = "two";
@@ -182,10 +187,10 @@ class HistoriesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"xyz", "xxx!"})
-  @Slow
+  @Tag("release")
   void clusterThatStartedEmptyUnderTheIdOfARestoreIsNotThatRestore(String after)
       throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "ab");
       String real = saver.backup().history();
@@ -199,9 +204,9 @@ class HistoriesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void cloneThatDiffersOnlyInItsUsersIsRecordedWithTheNextWitness() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       Saver ofClone = new Saver(folder, site.urls());
       ofClone.id = "clone";
@@ -229,10 +234,10 @@ class HistoriesIT {
   /// Without the work directory the old rows tell: those of a base, or of a segment.
   @ParameterizedTest
   @CsvSource({"xyxy!, false, ''", "xycd!, true, ''", "xycd!, true, a", "xycd, true, ''"})
-  @Slow
+  @Tag("release")
   void removingTheBackupsOfAWipedClusterDoesNotMakeItTheOldOne(
       String after, boolean losesWork, String inBase) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       if (!inBase.isEmpty()) {
         write(site, inBase);
@@ -259,10 +264,10 @@ class HistoriesIT {
   /// After a compaction the return does not show, until the hint has been followed.
   @ParameterizedTest
   @ValueSource(strings = {"c", "cd!"})
-  @Slow
+  @Tag("release")
   void clusterThatGetsItsDiskBackIsTheOldOneOnceTheEmptyHistoriesAreRemoved(String after)
       throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       Saver other = new Saver(folder, site.urls());
       other.id = "two";
@@ -298,9 +303,9 @@ class HistoriesIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void aRepositoryThatLostAHistoryDoesNotHideAWipe(boolean isWiped) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "ab");
       String lost = saver.backup().history();
@@ -335,8 +340,8 @@ class HistoriesIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
-  @Slow
+  @MethodSource(Kind.EACH_RELEASE)
+  @Tag("release")
   void cyclesOfRestoreAndBackupContinueEachOtherAndTellOldWatchers(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -367,7 +372,7 @@ class HistoriesIT {
 
   @Test
   void cloneThatWasFurtherIsRememberedOnceProductionHasPassedItInAHole() throws IOException {
-    try (Site production = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site production = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, production.urls());
       Saver clone = new Saver(folder, production.urls());
       clone.id = "clone";
@@ -413,9 +418,9 @@ class HistoriesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aSegmentOfAKilledRunShowsTheCopyThatLacksIt() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "ab");
       String real = saver.backup().history();
@@ -437,9 +442,9 @@ class HistoriesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aChangeOfUsersThatAKilledRunHasNotedIsAnAlarm() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       site.etcdctl("user add bob:secret");
@@ -453,9 +458,9 @@ class HistoriesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRunThatIsKilledAfterItsRecordDoesNotUseUpTheNewsOfARestore() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "a");
       saver.backup();
@@ -485,9 +490,9 @@ class HistoriesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRevisionAfterAHoleTellsThatItsUsersAreLater() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       write(site, "ab!cd");

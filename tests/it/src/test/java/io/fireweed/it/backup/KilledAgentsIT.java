@@ -8,7 +8,7 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.host.Waiting;
 import io.fireweed.it.cluster.Member;
@@ -34,32 +34,33 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Cluster and agents die together at a random moment, 50 times or as often as `-Ddeaths` says.
+/// Cluster and agents die together at a random moment, twice, and 50 times in the soak.
 ///
 /// It prints how many milliseconds of acknowledged writes each death has lost.
+@Tag("backup")
+@Tag("release")
 class KilledAgentsIT {
   @TempDir Path folder;
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  @Slow
   void whatAnAgentCalledStoredComesBack() throws IOException {
     List<Long> lostMillis = new ArrayList<>();
     try (Site site =
         new Site(
             folder,
-            io.fireweed.it.cluster.Kind.GO_3_4,
+            io.fireweed.it.cluster.Kind.GO,
             3,
             "--heartbeat-interval=50",
             "--election-timeout=500")) {
       site.close();
       SeededRandom.check(
-          Integer.getInteger("deaths", 50),
-          seeds -> lostMillis.add(die(site, new Random(seeds.nextLong()))));
+          TestTier.rounds(2, 50), seeds -> lostMillis.add(die(site, new Random(seeds.nextLong()))));
     }
     Collections.sort(lostMillis);
     System.out.printf(

@@ -24,7 +24,6 @@ import io.fireweed.archive.standby.FromStandby;
 import io.fireweed.archive.standby.Standby;
 import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.backup.job.BackupReport;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -52,13 +51,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A db of over 32 MiB is proven without scans, which the members' own metrics count.
-@Slow
+@Tag("backup")
+@Tag("release")
 class LargeDbProofIT {
   private static final String SCANS = "etcd_mvcc_hash_rev_duration_seconds_count ";
 
@@ -177,7 +178,7 @@ class LargeDbProofIT {
 
   @Test
   void aPointFromAMemberHasTheLeasesOfTheSegmentsThatItSkips() throws IOException {
-    start(Kind.GO_3_5);
+    start(Kind.GO_FROM_3_5);
     site.grant(1990, 3600);
     for (int run = 0; run < 4; run++) {
       site.client().grant(0, 7200);
@@ -192,8 +193,8 @@ class LargeDbProofIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_5", "GO_3_6", "GO_3_7", "OURS"})
-  void compactionsProveTheBackupWithoutAScan(Kind kind) throws IOException {
+  @ValueSource(strings = {"GO_FROM_3_5", "OURS"})
+  void compactionsProveTheBackupWithoutAScan(@Kind.Named Kind kind) throws IOException {
     start(kind);
     long first = healthyRound();
     long second = healthyRound();
@@ -219,7 +220,7 @@ class LargeDbProofIT {
     Keys.Pair pair = Keys.newPair();
     String linkKey = Keys.newLinkKey();
     keys = Keys.NONE.withRecipient(pair.recipient(), "test").withSecrets(linkKey, "test");
-    start(Kind.GO_3_5);
+    start(Kind.GO_FROM_3_5);
     long first = healthyRound();
     healthyRound();
 
@@ -249,7 +250,7 @@ class LargeDbProofIT {
 
   @Test
   void aStandbyIsProvenWithoutBeingBuiltAgain() throws IOException {
-    start(Kind.GO_3_5);
+    start(Kind.GO_FROM_3_5);
     Path dir = folder.resolve("standby");
     try (ObjectStore store = Stores.open(saver.location, Map.of());
         Standby standby = new Standby(new StandbyFolder(dir, "prod"))) {
@@ -269,7 +270,7 @@ class LargeDbProofIT {
 
   @Test
   void proofsAndChecksumsExpireWithTheirChain() throws IOException {
-    start(Kind.GO_3_5);
+    start(Kind.GO_FROM_3_5);
     saver.keep = Optional.of(new Keep(1, 0, 0, 0, 0, 0));
     long old = healthyRound();
     healthyRound();
@@ -299,7 +300,7 @@ class LargeDbProofIT {
 
   @Test
   void aMismatchLeadsToAWitnessThatNamesTheMember() throws IOException {
-    start(Kind.GO_3_5);
+    start(Kind.GO_FROM_3_5);
     site.change(
         1,
         rows ->

@@ -2,7 +2,6 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.host.Waiting;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -20,15 +19,19 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Two clusters of three get the same load side by side: a tenth of their quota of 256 MB a minute.
 /// The one with maintenance keeps two minutes of revisions, has the default settings otherwise, and
 /// takes four times its quota. The other fills up, with a warning before.
 ///
 /// That takes 40 minutes. `-Dmaintenance.scale=N` divides the quota and all times by N.
-@Slow
+@Tag("backup")
+@Tag("soak")
+@Isolated
 class MaintenanceLoadIT {
   private static final int SCALE = Integer.getInteger("maintenance.scale", 1);
   private static final long QUOTA_BYTES = 256_000_000L / SCALE;
@@ -123,7 +126,7 @@ class MaintenanceLoadIT {
   private WatchedSite site(String name) throws IOException {
     return new WatchedSite(
         folder.resolve(name),
-        Kind.GO_3_5,
+        Kind.GO_FROM_3_5,
         3,
         QUOTA_BYTES,
         MINUTE.dividedBy(2),

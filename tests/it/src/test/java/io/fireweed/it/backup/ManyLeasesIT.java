@@ -7,7 +7,6 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -28,13 +27,18 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A cluster with so many leases that its segments hold only the changes of them.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class ManyLeasesIT {
   private static final int LEASE_COUNT = 2500;
   private static final long TTL = 86_400;
@@ -65,7 +69,7 @@ class ManyLeasesIT {
 
   @Test
   void segmentsAreSmallAndEveryPointHasItsLeases() throws IOException {
-    begin(Kind.GO_3_5);
+    begin(Kind.GO_FROM_3_5);
     Map<Long, Map<Long, Long>> leasesAt = new TreeMap<>();
     int largeCount = 0;
     for (long id = 2; id < 16; id++) {
@@ -90,7 +94,7 @@ class ManyLeasesIT {
 
   @Test
   void aSegmentFitsTheNewBaseAndTheChainBeforeIt() throws IOException {
-    begin(Kind.GO_3_4);
+    begin(Kind.GO);
     client.put("a", "1");
     try (Relay relay = new Relay(site)) {
       saver.client = ClientOptions.of(relay.urls().toArray(String[]::new));
@@ -114,7 +118,7 @@ class ManyLeasesIT {
 
   @Test
   void aSegmentThatNoHeadNamesLeavesNoLeaseBehind() throws IOException {
-    begin(Kind.GO_3_4);
+    begin(Kind.GO);
     grant(2, 700);
     AtomicBoolean isStored = new AtomicBoolean();
     saver.store =
@@ -135,7 +139,7 @@ class ManyLeasesIT {
 
   @Test
   void segmentsInTheSpoolBuildOnThoseInTheStore() throws IOException {
-    begin(Kind.GO_3_4);
+    begin(Kind.GO);
     saver.backupSettings = ", every: 1s";
     Path repo = folder.resolve("repo");
     try (RunningAgent agent = saver.agent().awaitWatching(2)) {
@@ -162,7 +166,7 @@ class ManyLeasesIT {
 
   @Test
   void changesTellsARevokedLeaseFromADeletedKey() throws IOException {
-    begin(Kind.GO_3_4);
+    begin(Kind.GO);
     grant(0xabc, 7200);
     client.put(Ask.put("revoked", "1").setLease(0xabc));
     grant(0xdef, 7200);

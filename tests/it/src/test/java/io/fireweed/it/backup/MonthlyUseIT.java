@@ -2,25 +2,26 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `doctor` says of growth and requests follows the settings that it names.
-@Slow
+@Tag("backup")
+@Tag("release")
 class MonthlyUseIT {
   @TempDir Path folder;
 
   @Test
   void eachNamedSettingLowersItsEstimate() throws IOException {
     try (StoreServer server = StoreServer.s3Proxy(folder.resolve("store"));
-        Site site = new Site(folder, Kind.GO_3_4, 1)) {
+        Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.location = server.location("repo");
       saver.environment = server.environment();

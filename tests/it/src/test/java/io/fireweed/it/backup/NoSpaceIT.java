@@ -12,7 +12,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Client;
@@ -25,15 +24,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// etcd's own alarms are reported, and maintenance ends NOSPACE.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class NoSpaceIT {
   private static final long QUOTA_BYTES = 3_000_000;
   private static final Duration EVERY = Duration.ofSeconds(1);
@@ -47,7 +51,7 @@ class NoSpaceIT {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   void etcdsAlarmsShowEverywhereAndChangeNoVerdict(Kind kind) throws IOException {
     try (WatchedSite prod = new WatchedSite(folder, kind, 1, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
       int port = FreePorts.one();
@@ -100,8 +104,12 @@ class NoSpaceIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"GO_3_4, 3, " + RARE_COMMITS, "GO_3_5, 3, " + ONLY_GRPC, "OURS, 1, " + RARE_COMMITS})
-  void aFullClusterIsCompactedDefragmentedAndDisarmed(Kind kind, int size, String flag)
+  @CsvSource({
+    "GO_3_4, 3, " + RARE_COMMITS,
+    "GO_FROM_3_5, 3, " + ONLY_GRPC,
+    "OURS, 1, " + RARE_COMMITS
+  })
+  void aFullClusterIsCompactedDefragmentedAndDisarmed(@Kind.Named Kind kind, int size, String flag)
       throws IOException {
     try (WatchedSite prod =
         new WatchedSite(folder, kind, size, QUOTA_BYTES, EVERY, RARE_COMMITS, flag)) {
@@ -125,7 +133,7 @@ class NoSpaceIT {
 
   @Test
   void aDataDirectoryIsEnoughForMaintenanceAndForNothingElse() throws IOException {
-    Kind kind = EtcdPrograms.find("3.7").isPresent() ? Kind.GO_3_7 : Kind.GO_3_5;
+    Kind kind = Kind.GO_FROM_3_5;
     try (WatchedSite prod = new WatchedSite(folder, kind, 3, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
       keepOnlyDataDirectories(prod);
       fill(prod);
@@ -150,8 +158,7 @@ class NoSpaceIT {
 
   @Test
   void maintenanceWaitsForAnOpenRecoveryAndForAMachineInTheSecondRepository() throws IOException {
-    try (WatchedSite prod =
-        new WatchedSite(folder, Kind.GO_3_4, 1, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
+    try (WatchedSite prod = new WatchedSite(folder, Kind.GO, 1, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
       Saver timer = new Saver(folder, prod.site.urls());
       timer.id = "timer";
       timer.location = "file:" + folder.resolve("second");
@@ -183,7 +190,7 @@ class NoSpaceIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aFullLearnerIsNamedAndKeepsTheAlarmUntilItIsRemoved(boolean hasLogin) throws IOException {
-    Kind kind = EtcdPrograms.find("3.6").isPresent() ? Kind.GO_3_6 : Kind.GO_3_5;
+    Kind kind = EtcdPrograms.find("3.6").isPresent() ? Kind.GO_3_6 : Kind.GO_FROM_3_5;
     try (WatchedSite prod = new WatchedSite(folder, kind, 1, 100 * QUOTA_BYTES, EVERY);
         RealEtcd learner = addLearner(prod.site)) {
       prod.await(() -> !prod.write(client -> client.put("key", "x".repeat(100_000))));

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.fault.Code;
 import java.io.IOException;
@@ -23,11 +22,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// `backup`, `run` and `save` make a repository without encryption only if they are asked to.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class PlainRepositoryIT {
   /// Overrides the variable that every other test machine has.
   private static final Map<String, String> NOT_ASKED = Map.of("FIREWEED_ENCRYPT", "");

@@ -6,7 +6,6 @@ import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.archive.object.DbUsage;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
@@ -15,20 +14,24 @@ import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A db that fills up. etcd 3.4 has its quota only in its metrics, and our member in its status.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class QuotaIT {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "OURS"})
-  void statusWarnsAndStillSucceeds(Kind kind) throws IOException {
+  @ValueSource(strings = {"GO", "OURS"})
+  void statusWarnsAndStillSucceeds(@Kind.Named Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1, "--quota-backend-bytes=2000000")) {
       Saver saver = new Saver(folder, site.urls());
       saver.command().requireSuccess();
@@ -63,7 +66,7 @@ class QuotaIT {
   @Test
   void restoreOfAPointDropsItsNoSpaceAlarm() throws IOException {
     Path members = folder.resolve("members");
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().put("key", "value");
       site.client()
@@ -100,11 +103,7 @@ class QuotaIT {
     // etcd learns the size of its db only at a commit, so these writes go far beyond the quota.
     try (Site site =
         new Site(
-            folder,
-            Kind.GO_3_4,
-            1,
-            "--quota-backend-bytes=1000000",
-            "--backend-batch-interval=10m")) {
+            folder, Kind.GO, 1, "--quota-backend-bytes=1000000", "--backend-batch-interval=10m")) {
       Saver saver = new Saver(folder, site.urls());
       for (int i = 0; i < 20; i++) {
         site.client().put("key" + (areCurrent ? i : 0), "x".repeat(70_000 + 1000 * i));

@@ -5,24 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.retention.Keep;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One of two machines stops for good, and the other has `keep`.
-@Slow
+@Tag("backup")
+@Tag("release")
 class RetiredMachineIT {
   @TempDir Path folder;
 
   @Test
   void itsOldChainsGoOnceTheOtherMachineCoversTheRules() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver retired = new Saver(folder, site.urls());
       Saver heir = new Saver(folder, site.urls());
       heir.id = "two";

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
@@ -17,13 +16,16 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Three seeded rounds against three members of Go's etcd; 120 with `-Dslow=true`.
+/// A seeded round of each trouble against three members of Go's etcd, and 120 in the soak.
 ///
 /// `-Dtrouble=PATTERN` plays only some.
+@Tag("backup")
+@Tag("gate")
 class RoundsIT {
 
   @TempDir static Path folder;
@@ -33,26 +35,19 @@ class RoundsIT {
 
   @ParameterizedTest
   @EnumSource
-  @GateCases({2, 7})
-  void onEtcd34EveryPointIsTheModelOrRefusedForACause(Trouble trouble) throws IOException {
-    play(Kind.GO_3_4, trouble);
+  @GateCases({1, 2, 7})
+  void everyPointIsTheModelOrRefusedForACause(Trouble trouble) throws IOException {
+    play(trouble);
   }
 
   @ParameterizedTest
   @EnumSource
-  @GateCases(1)
-  void onEtcd35Too(Trouble trouble) throws IOException {
-    play(Kind.GO_3_5, trouble);
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  @Slow
+  @Tag("release")
   void withAgentsToo(Trouble trouble) throws IOException {
     assumeTrue(AgentRound.knows(trouble), "this fault is injected only into runs of a timer");
-    prepare(trouble.ordinal() % 2 == 0 ? Kind.GO_3_5 : Kind.GO_3_4, trouble);
+    prepare(trouble);
     SeededRandom.check(
-        2,
+        TestTier.rounds(1, 2),
         seeds -> {
           Path own = Files.createTempDirectory(folder, "round");
           AgentRound round =
@@ -71,11 +66,10 @@ class RoundsIT {
         });
   }
 
-  private static void prepare(Kind kind, Trouble trouble) throws IOException {
+  private static void prepare(Trouble trouble) throws IOException {
     assumeTrue(trouble.name().matches(System.getProperty("trouble", ".*")));
-    if (site == null || site.member(0).kind() != kind) {
-      endSite();
-      site = new Site(folder, kind, 3, "--heartbeat-interval=50", "--election-timeout=500");
+    if (site == null) {
+      site = new Site(folder, Kind.GO, 3, "--heartbeat-interval=50", "--election-timeout=500");
       model = new Model(site);
     }
     if (trouble.needsS3() && s3 == null) {
@@ -83,14 +77,14 @@ class RoundsIT {
     }
   }
 
-  private static void play(Kind kind, Trouble trouble) throws IOException {
-    prepare(kind, trouble);
+  private static void play(Trouble trouble) throws IOException {
+    prepare(trouble);
     Map<String, Integer> tally = new ConcurrentSkipListMap<>();
     SeededRandom.check(
-        TestTier.rounds(1, 4),
+        TestTier.rounds(1, 8),
         seeds -> {
           Path own = Files.createTempDirectory(folder, "round");
-          Random random = new Random(seeds.nextLong() * (kind + " " + trouble).hashCode());
+          Random random = new Random(seeds.nextLong() * trouble.name().hashCode());
           Round round =
               new Round(
                   site, model, own, trouble, random, what -> tally.merge(what, 1, Integer::sum));
@@ -101,20 +95,15 @@ class RoundsIT {
           }
           new LocalDisk().deleteTree(own);
         });
-    System.out.println(kind + " " + trouble + " " + tally);
-  }
-
-  private static void endSite() {
-    if (site != null) {
-      model.close();
-      site.close();
-      site = null;
-    }
+    System.out.println(trouble + " " + tally);
   }
 
   @AfterAll
   static void end() throws IOException {
-    endSite();
+    if (site != null) {
+      model.close();
+      site.close();
+    }
     if (s3 != null) {
       s3.close();
     }

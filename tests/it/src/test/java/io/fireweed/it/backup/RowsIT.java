@@ -9,7 +9,6 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
@@ -27,18 +26,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every revision comes back as the member's rows, or a hole says why not.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class RowsIT {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5", "OURS"})
+  @MethodSource(Kind.EACH)
   @GateCases(2)
   void fragmentsLargeValuesAndNoticesOfProgressLeaveTheMembersRows(Kind kind) throws IOException {
     try (Site site =
@@ -88,9 +93,9 @@ class RowsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void revisionWithoutItsLastFragmentIsNotSavedAndTheRunSaysHowFarItCame() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       site.client().put("a", "1");
@@ -122,7 +127,7 @@ class RowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   @GateCases(1)
   void compactionAtTheLastSavedRevisionCostsNothing(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1);
@@ -158,7 +163,7 @@ class RowsIT {
   @ParameterizedTest
   @CsvSource({"Status, 0", "Watch, 0", "Watch, 2"})
   void compactionAfterItGivesABaseAndAHoleWithItsCause(String call, int lost) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       Client client = site.client();
@@ -184,9 +189,9 @@ class RowsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void writesBetweenTheReadAndTheSnapshotAreNeitherLostNorDoubled() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1);
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       for (int i = 0; i < 2; i++) {
@@ -202,9 +207,9 @@ class RowsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void backupFarBehindReadsASnapshotAndNobodyWatchesFromThere() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().put("a", "1");
       saver.backup();
@@ -242,7 +247,7 @@ class RowsIT {
 
   @Test
   void idleRunWritesOnlyTheHeadAndKeepsTheBackupFresh() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().grant(1, 1000);
       site.client().put("a", "1");

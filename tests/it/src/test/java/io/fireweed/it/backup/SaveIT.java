@@ -6,7 +6,6 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.it.cluster.Kind;
@@ -21,18 +20,23 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed save FILE|REPO`.
+@Tag("backup")
+@Execution(ExecutionMode.CONCURRENT)
 class SaveIT {
   @TempDir Path folder;
 
   @Test
   void oneLineTellsWhatWasSavedAndOnlyTheOwnerCanReadIt() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Path all = Files.createDirectory(folder.resolve("all"));
       Saver saver = new Saver(all, site.urls());
       site.client().put("a", "1");
@@ -61,7 +65,7 @@ class SaveIT {
 
   @Test
   void flagsReachAClusterWithTlsAndUsersAndTakeNoPassword() throws IOException {
-    try (TlsMember member = new TlsMember(folder, Kind.GO_3_5)) {
+    try (TlsMember member = new TlsMember(folder, Kind.GO_FROM_3_5)) {
       Stream.of("user add root:sesame", "auth enable", "put a 1").forEach(member::etcdctl);
       Saver saver = new Saver(folder, List.of(member.etcd.clientUrl()));
       String save =
@@ -83,7 +87,7 @@ class SaveIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aHandshakeThatHangsIsNotBlamedOnCertificates() throws IOException {
     try (ServerSocket silent =
         new ServerSocket(FreePorts.one(), 0, InetAddress.getLoopbackAddress())) {
@@ -99,9 +103,9 @@ class SaveIT {
   /// The last of three members leads, and the first is asked first.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void memberThatLostItsLastWriteIsNeitherANewHistoryNorNow(boolean wasSaved) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       Saver saver = new Saver(folder, site.urls());
       putAtLeader(site, "a");
       putAtLeader(site, "b");

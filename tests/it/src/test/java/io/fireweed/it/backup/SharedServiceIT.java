@@ -7,7 +7,6 @@ import io.fireweed.backup.connect.MemberConnections;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TcpRelay;
 import io.fireweed.it.cluster.Cluster;
 import io.fireweed.it.cluster.Kind;
@@ -20,12 +19,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Three members that also advertise one Service, as in Bitnami's chart. It leads each connection
 /// to the next member that runs.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class SharedServiceIT {
   @TempDir Path folder;
   private final AtomicInteger connectionCount = new AtomicInteger();
@@ -56,7 +60,7 @@ class SharedServiceIT {
     cluster = Cluster.planned(plan, folder, List.of());
     for (String own : ownUrls) {
       cluster
-          .place(Kind.GO_3_5)
+          .place(Kind.GO_FROM_3_5)
           .start(plan, "new", "--advertise-client-urls=" + own + "," + service);
     }
     cluster.agree();

@@ -9,7 +9,6 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.settings.WritingKeys;
@@ -20,11 +19,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Backups on volumes and shares that allow less than a local disk.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class SharesIT {
   @TempDir Path folder;
 
@@ -75,7 +79,7 @@ class SharesIT {
     List<String> contained = List.of("setpriv", "--bounding-set=-chown", "--inh-caps=-chown");
     assumeWorks(contained);
     Files.setAttribute(Files.createDirectory(folder.resolve("repo")), "unix:uid", 1234);
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().put("a", "1");
       run(contained, Fireweed.class.getName(), "backup", "-c", saver.configuration())
@@ -127,7 +131,7 @@ class SharesIT {
     Path share = Files.createDirectory(folder.resolve("repo"));
     Path log = folder.resolve("calls");
     List<String> cifs = cifs(share, log);
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.workDir = share.resolve(".work");
       site.client().put("a", "1");
@@ -156,7 +160,7 @@ class SharesIT {
 
   @Test
   void theCopiesThatANasKeepsAreNoClusters() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().put("a", "1");
       saver.backup();

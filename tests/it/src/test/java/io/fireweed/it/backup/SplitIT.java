@@ -9,7 +9,6 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
@@ -20,18 +19,24 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that should be one cluster and are not, and troubles that only look like it.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class SplitIT {
   @TempDir Path folder;
 
   @Test
   void forcedMemberBesideTheOldQuorumIsAnAlarmOnEveryMachine() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       site.client().put("a", "1");
       Saver all = machine("all", site.urls());
       Saver forced = machine("forced", site.urls().subList(0, 1));
@@ -88,9 +93,9 @@ class SplitIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTimeOnTheForcedSideIsNotCalledWhole() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       site.client().put("a", "1");
       Saver forced = machine("forced", site.urls().subList(0, 1));
       forced.backup();
@@ -110,10 +115,10 @@ class SplitIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void forcedMemberThatLacksWhatAnotherMachineSavedIsToldAtItsNextRun(boolean hasCompacted)
       throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       site.client().put("a", "1");
       Saver forced = machine("forced", site.urls().subList(0, 1));
       Saver old = machine("old", site.urls().subList(1, 2));
@@ -145,9 +150,9 @@ class SplitIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void otherSideNeverExtendsTheHistory(boolean keepsOneMember) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       site.client().put("a", "1");
       Saver saver = machine("all", site.urls());
       String history = saver.backup().history();
@@ -179,9 +184,9 @@ class SplitIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void memberThatBeganAClusterOfItsOwnIsAnAlarmAndTheOthersAreSaved() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+    try (Site site = new Site(folder, Kind.GO, 3)) {
       Saver all = machine("all", site.urls().reversed());
       Saver one = machine("one", site.urls().subList(0, 1));
       all.backup();

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.agent.status.AgentAlarm.Kind;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,11 +20,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// An agent whose store goes away, and one with two.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class SpoolIT {
   @TempDir Path folder;
   private Site site;
@@ -33,7 +37,7 @@ class SpoolIT {
 
   @BeforeEach
   void behindALink() throws IOException {
-    site = new Site(folder, io.fireweed.it.cluster.Kind.GO_3_4, 1);
+    site = new Site(folder, io.fireweed.it.cluster.Kind.GO, 1);
     Files.createSymbolicLink(folder.resolve("repo"), Files.createDirectory(folder.resolve("disk")));
     saver = new Saver(folder, site.urls());
     saver.backupSettings = ", every: 1s, witness: 2s, tick: 100ms";

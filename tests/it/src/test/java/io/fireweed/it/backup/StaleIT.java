@@ -16,7 +16,6 @@ import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -38,13 +37,19 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one run remembers for the next, and how it can change without an event.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class StaleIT {
   @TempDir Path folder;
 
@@ -52,7 +57,7 @@ class StaleIT {
   @ValueSource(booleans = {true, false})
   @GateCases(1)
   void pointsAfterAChangeOfUsersThatNoBaseHasAreNotCalledWhole(boolean isIdle) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.etcdctl("user add fired:sesame");
       site.client().put("a", "1");
@@ -90,10 +95,10 @@ class StaleIT {
 
   @ParameterizedTest
   @CsvSource({"user add fired:pw, user add hired:pw", "user grant-role u a, user grant-role u b"})
-  @Slow
+  @Tag("release")
   void copyThatReachesTheSameAuthRevisionByOtherChangesBeginsAHistory(String lost, String kept)
       throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       List.of("user add u:pw", "role add a", "role add b").forEach(site::etcdctl);
       site.client().put("a", "1");
@@ -126,9 +131,9 @@ class StaleIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void headWithoutARosterCostsOneBaseAndNoAlarm() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       Label head = saver.head().label(Instant.now(), "").withAll("roster", List.of());
@@ -146,9 +151,9 @@ class StaleIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aWorkDiskThatIsTooSmallForABaseHidesNoDeletedUser() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       try (SmallDisk _ = SmallDisk.assume(saver.workDir, "66m")) {
         site.etcdctl("user add fired:sesame");
@@ -176,7 +181,7 @@ class StaleIT {
 
   @Test
   void aPasswordThatChangesInEtcd34GivesABaseAndUntilThenAnAlarm() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.etcdctl("user add u:old");
       saver.backup();
@@ -204,7 +209,7 @@ class StaleIT {
 
   /// The relay serves no metrics.
   @Test
-  @Slow
+  @Tag("release")
   void aPasswordThatOnlyOneMachineHasSavedIsNotPassedOver() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1);
         Relay relay = new Relay(site)) {
@@ -229,7 +234,7 @@ class StaleIT {
 
   @Test
   void aKitThatNoLongerOpensTheNewestPointIsAnAlarmAndKeepsItsChain() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       String link = Keys.newLinkKey();
       Keys linked = Keys.NONE.withSecrets(link, "test");
@@ -268,9 +273,9 @@ class StaleIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void userWhoLivedOnlyWhileTheSnapshotWasTakenIsNotKept() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       relay.beforeNext("Snapshot", () -> site.etcdctl("user add guest:sesame"));
@@ -284,10 +289,10 @@ class StaleIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void authenticationThatIsTurnedOnOrOffIsSeenWithTheCertificateOfRoot(boolean hasLogin)
       throws IOException {
-    try (TlsMember member = new TlsMember(folder, Kind.GO_3_4)) {
+    try (TlsMember member = new TlsMember(folder, Kind.GO)) {
       Saver saver = new Saver(folder, List.of(member.etcd.clientUrl()));
       saver.client = saver.client.withTls(member.files());
       saver.client =
@@ -309,9 +314,9 @@ class StaleIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @Slow
+  @Tag("release")
   void newIdentityAloneOpensAllThatFollowsARotationOnAnIdleCluster(int size) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, size)) {
+    try (Site site = new Site(folder, Kind.GO, size)) {
       Saver saver = new Saver(folder, site.urls());
       String link = Keys.newLinkKey();
       Keys linked = Keys.NONE.withSecrets(link, "test");
@@ -349,9 +354,9 @@ class StaleIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void standbyWithTheNewIdentityAloneFollowsARotationOnAnIdleCluster() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Standby standby = new Standby(new StandbyFolder(folder.resolve("standby"), "prod"))) {
       Saver saver = new Saver(folder, site.urls());
       Keys linked = Keys.NONE.withSecrets(Keys.newLinkKey(), "test");
@@ -380,7 +385,7 @@ class StaleIT {
 
   @Test
   void otherRecipientsGiveABaseAndUntilThenAnAlarm() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       String link = Keys.newLinkKey();
       Keys linked = Keys.NONE.withSecrets(link, "test");
@@ -449,7 +454,7 @@ class StaleIT {
 
   @Test
   void leaseThatWasGrantedAnewUnderItsOldIdHasItsNewTime() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         Relay relay = new Relay(site)) {
       Saver saver = new Saver(folder, relay.urls());
       Client client = site.client();

@@ -4,7 +4,6 @@ import static io.fireweed.it.backup.RunningAgent.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
@@ -16,11 +15,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// What the commands say about the present while the backups lag, or have stopped.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class StoppedBackupsIT {
   private static final Duration LATER = Duration.ofMinutes(4);
 
@@ -30,7 +34,7 @@ class StoppedBackupsIT {
 
   @BeforeEach
   void start() throws IOException {
-    site = new Site(folder, Kind.GO_3_5, 1);
+    site = new Site(folder, Kind.GO_FROM_3_5, 1);
     saver = new Saver(folder, site.urls());
     site.client().put("/first", "1");
   }
@@ -206,7 +210,8 @@ class StoppedBackupsIT {
 
   @Test
   void aMemberWithoutAQuorumDoesNotAnswerForTheCluster() throws IOException {
-    try (Site three = new Site(Files.createDirectory(folder.resolve("three")), Kind.GO_3_5, 3)) {
+    try (Site three =
+        new Site(Files.createDirectory(folder.resolve("three")), Kind.GO_FROM_3_5, 3)) {
       Saver timer = new Saver(folder.resolve("three"), three.urls());
       timer.command().requireSuccess();
       three.client().put("/unsaved", "1");

@@ -6,7 +6,6 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
@@ -16,13 +15,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Nothing is saved through a gRPC proxy, which tells its own members and may hide keys.
+@Tag("backup")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class ThroughProxyIT {
   @TempDir Path folder;
   private final List<LoggedProcess> proxies = new ArrayList<>();
@@ -33,13 +37,13 @@ class ThroughProxyIT {
   }
 
   static List<Kind> kinds() {
-    return TestTier.cases(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4, Kind.OURS));
+    return TestTier.isPastGate() ? Kind.releasesAndOurs() : List.of(Kind.GO_FROM_3_5);
   }
 
   @ParameterizedTest
   @MethodSource("kinds")
   void proxyThatListsItselfIsRefusedUnlessAMemberIsNamedToo(Kind kind) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       String proxy = proxy(kind, site, "--namespace=app/");
       Saver saver = new Saver(folder, List.of(proxy));
       Path file = folder.resolve("one.db");
@@ -58,7 +62,7 @@ class ThroughProxyIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   void proxyThatListsTheMembersIsGoneRound(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       String proxy = proxy(kind, site, "--namespace=app/", "--advertise-client-url=");
@@ -68,9 +72,9 @@ class ThroughProxyIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void namespaceThatAnswersLikeAMemberSavesNoKey() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       saver.client =

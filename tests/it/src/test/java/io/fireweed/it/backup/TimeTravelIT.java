@@ -11,7 +11,6 @@ import io.fireweed.archive.object.Tips;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -32,15 +31,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Clusters that come back: old ones, rehearsals, and machines that were set back to a snapshot.
 ///
 /// One member plays them all, from copies of its disk.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class TimeTravelIT {
   @TempDir Path folder;
   private Site site;
@@ -50,7 +54,7 @@ class TimeTravelIT {
 
   @BeforeEach
   void begin() throws IOException {
-    site = new Site(folder, Kind.GO_3_4, 1);
+    site = new Site(folder, Kind.GO, 1);
     saver = machine("one");
     write("ab");
   }

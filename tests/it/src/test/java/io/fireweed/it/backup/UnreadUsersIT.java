@@ -3,25 +3,29 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Users are known only as of a run. A point far from any is not called whole.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class UnreadUsersIT {
   @TempDir Path folder;
 
   @Test
   void expiryDoesNotGiveATimeTheUsersOfARetiredMachine() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver retired = new Saver(folder, site.urls());
       retired.id = "retired";
       site.etcdctl("user add fired:x");
@@ -42,7 +46,7 @@ class UnreadUsersIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aTimeInAPauseOfTheRunsIsWholeOnlyIfNoUserChangedInIt(boolean isIdle) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+    try (Site site = new Site(folder, Kind.GO_FROM_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.etcdctl("user add fired:x");
       saver.ahead = Duration.ofHours(-4);
@@ -63,7 +67,7 @@ class UnreadUsersIT {
 
   @Test
   void nowHasWhatAClockThatIsAheadHasSaved() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       site.client().put("a", "1");
@@ -77,7 +81,7 @@ class UnreadUsersIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRunThatIsAskedForALoginShowsThatUsersHaveChanged(boolean isRootSaved) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       site.etcdctl("user add root:x");

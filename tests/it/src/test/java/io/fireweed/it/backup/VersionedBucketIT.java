@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Code;
@@ -16,11 +15,16 @@ import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Backups into a MinIO that enforces Object Lock and allows few versions of a key.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class VersionedBucketIT {
   private static final int LIMIT = 8;
   private static final String CLAIM = "prod/turns/ticks";
@@ -30,7 +34,7 @@ class VersionedBucketIT {
   @Test
   void backupsGoOnBeyondTheLimitAndTheirDataStaysLocked() throws IOException {
     try (StoreServer minio = StoreServer.minio(folder.resolve("minio"), LIMIT);
-        Site site = new Site(folder, Kind.GO_3_4, 1)) {
+        Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = saver(minio, site.urls());
       saver.location += "&lock=compliance&lock-days=1";
       assertThat(saver.read("init", "").requireSuccess().err()).doesNotContain("warning");
@@ -76,7 +80,7 @@ class VersionedBucketIT {
     String rule =
         "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>";
     try (StoreServer minio = StoreServer.minio(folder.resolve("minio"), LIMIT);
-        Site site = new Site(folder, Kind.GO_3_4, 1)) {
+        Site site = new Site(folder, Kind.GO, 1)) {
       minio
           .sendSigned(
               "PUT",

@@ -8,7 +8,6 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
@@ -22,12 +21,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// A work directory that is full, or that two users write to.
-@Slow
+@Tag("backup")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 @Timeout(600)
 class WorkDirectoryIT {
   private static final int USER = 4321;
@@ -56,7 +60,7 @@ class WorkDirectoryIT {
 
   @Test
   void whatRootWritesBelongsToTheOwnerOfTheDirectory() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().put("a", "1");
       saver.backup();
@@ -104,7 +108,7 @@ class WorkDirectoryIT {
 
   @Test
   void filesThatAnotherUserLeftDoNotStopBackups() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+    try (Site site = new Site(folder, Kind.GO, 1)) {
       Saver saver = new Saver(folder, site.urls());
       site.client().put("a", "1");
       saver.backup();
@@ -129,7 +133,7 @@ class WorkDirectoryIT {
 
   @Test
   void aFullDiskIsNotBlamedOnTheStore() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+    try (Site site = new Site(folder, Kind.GO, 1);
         SmallDisk _ = SmallDisk.assume(folder.resolve("small"), "80m")) {
       Saver saver = new Saver(folder, site.urls());
       saver.workDir = folder.resolve("small");

@@ -3,23 +3,26 @@ package io.fireweed.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.HashKVResponse;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
 import io.fireweed.it.served.Subject;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A data directory that goes from an etcd to our member, and back.
-@Slow
+@Tag("server")
+@Tag("release")
 class MovedDirectoryIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
   @EnumSource(names = {"ETCD_3_5", "ETCD_3_7"})
+  @ReleaseCases(2)
   void theHashStaysTheSameWhoeverServes(Subject etcd) {
     Path directory = temporary.resolve("m1");
     HashKVResponse hash = live(etcd, directory, "first");

@@ -6,10 +6,10 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Subject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,22 +20,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member that is stopped as service managers stop it, and started again: clients go on with what
 /// they had, as after a crash. Their libraries take any end of a stream for final, but one that
 /// says that the member cannot be reached.
-@Slow
+@Tag("server")
+@Tag("release")
 class PlannedRestartIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void watchesLeasesAndElectionsOfGoClientsGoOn(String release) throws IOException {
     EtcdPrograms theirs = EtcdPrograms.assume(release);
     List<Process> clients = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -22,6 +23,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// One tour through everything with an etcdctl: etcd's, of three releases, and ours.
+@Tag("server")
+@Tag("gate")
 @ParameterizedClass(name = "etcdctl of {0} at {1}")
 @MethodSource("pairs")
 class TourIT {
@@ -37,15 +40,13 @@ class TourIT {
 
   private String url = "";
 
-  /// One of Go's tools at our member; in the slow tier every tool, and at etcds too.
+  /// One of Go's tools at our member; after the gate our tool too, and in the soak also at an
+  /// upstream etcd.
   static Stream<Arguments> pairs() {
     return Subject.memberProcesses().stream()
         .flatMap(server ->
-            TestTier.cases(
-                    List.of(Subject.ETCD_3_5),
-                    List.of(Subject.ETCD_3_4, Subject.ETCD_3_7, Subject.OURS))
-                .stream()
-                .map(ctl -> Arguments.of(ctl, server)));
+            (TestTier.isPastGate() ? Subject.processes() : List.of(Subject.ETCD))
+                .stream().map(ctl -> Arguments.of(ctl, server)));
   }
 
   private ProgramRun ctl(String input, String... words) {

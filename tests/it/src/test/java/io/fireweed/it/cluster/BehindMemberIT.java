@@ -2,12 +2,13 @@ package io.fireweed.it.cluster;
 
 import static io.fireweed.it.cluster.Kind.GO_3_4;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
-import static io.fireweed.it.cluster.Kind.GO_3_7;
+import static io.fireweed.it.cluster.Kind.GO_FROM_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
@@ -15,13 +16,15 @@ import io.fireweed.it.served.WatchStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Members that lack more entries than the others keep get a snapshot; their clients notice
 /// nothing.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class BehindMemberIT {
   /// More than the 5000 that etcd keeps for members that are behind.
   private static final int ENTRIES = 6000;
@@ -37,19 +40,14 @@ class BehindMemberIT {
 
   /// {@return who leads, and who was away}
   static List<List<Kind>> pairs() {
-    return List.of(
-        List.of(OURS, OURS),
-        List.of(GO_3_5, OURS),
-        List.of(OURS, GO_3_5),
-        List.of(GO_3_7, OURS),
-        List.of(OURS, GO_3_7),
-        List.of(OURS, GO_3_4),
-        List.of(GO_3_4, OURS),
-        List.of(GO_3_5, GO_3_5));
+    return TestTier.cases(
+        List.of(List.of(OURS, OURS), List.of(GO_FROM_3_5, OURS), List.of(OURS, GO_FROM_3_5)),
+        List.of(List.of(OURS, GO_3_4), List.of(GO_3_4, OURS), List.of(GO_3_5, GO_3_5)));
   }
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @ReleaseCases({2, 3})
   void whoWasAwayAndWhoIsNewComeBySnapshot(List<Kind> pair) {
     Kind sender = pair.getFirst();
     Kind receiver = pair.getLast();

@@ -9,7 +9,7 @@ import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.served.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,13 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// One letter of a value is changed in one member's db, and each of the checks finds it.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class CorruptionIT {
   private static final String WRITTEN = "a value as it was written";
   private static final String ALTERED = "a value as it was wrItten";
@@ -46,6 +48,7 @@ class CorruptionIT {
 
   @ParameterizedTest
   @MethodSource("roles")
+  @ReleaseCases(4)
   void everyCheckFindsAnAlteredValue(List<Kind> roles) throws IOException {
 
     List<Kind> kinds = new ArrayList<>(roles);

@@ -7,7 +7,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
@@ -31,13 +31,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Members that meet at a service, which is one of Go's. Ours run in this process.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class DiscoveryIT {
   private static final String REGISTRY = "/_etcd/registry/";
 
@@ -61,6 +63,7 @@ class DiscoveryIT {
 
   @ParameterizedTest
   @MethodSource("partners")
+  @ReleaseCases(1)
   void oursAndGosMeetOverV2(Kind partner) throws Exception {
     RealEtcd service = service(ClusterPlan.of(1), "--enable-v2");
     String url = service.clientUrl() + "/v2/keys" + REGISTRY + "t";

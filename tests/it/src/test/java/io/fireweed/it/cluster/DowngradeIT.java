@@ -8,23 +8,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.conformance.ProxyProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A cluster that began at 3.7 goes down to an older release, and comes back.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class DowngradeIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
   @EnumSource(names = {"OURS", "GO_3_7"})
+  @ReleaseCases(1)
   void aDowngradeEndsWithTheLastMemberAndAReturnRaisesTheVersion(Kind kind) {
     GO_3_6.programs();
     try (Cluster cluster = Cluster.found(temporary, List.of(kind, kind, kind))) {
@@ -46,6 +49,7 @@ class DowngradeIT {
 
   @ParameterizedTest
   @EnumSource(names = {"OURS", "GO_3_7"})
+  @ReleaseCases(1)
   void aCancelledDowngradeIsTakenBackByAnyLeader(Kind kind) {
     try (Cluster cluster = Cluster.found(temporary, List.of(kind))) {
       Member member = cluster.members().getFirst();

@@ -8,7 +8,6 @@ import io.fireweed.api.rpc.election.CampaignResponse;
 import io.fireweed.api.rpc.election.ElectionGrpc;
 import io.fireweed.api.rpc.election.ResignRequest;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.grpc.StatusRuntimeException;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// neither block the others nor let two lead. A Lock runs the same code.
 ///
 /// Upstream's member is not tried: it may leave the key of a failed call until the lease ends.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class FailedLocksIT {
   /// How long a client waits that will get no answer.
   private static final Duration HASTE = Duration.ofMillis(700);

@@ -3,15 +3,16 @@ package io.fireweed.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `--force-new-cluster` is for a last survivor: while others run it would end them, and with them
 /// what they acknowledged without this member.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class ForcedClusterIT {
   @TempDir Path temporary;
 

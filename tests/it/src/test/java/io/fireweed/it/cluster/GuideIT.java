@@ -8,7 +8,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// etcd's guide to disaster recovery, to its last line, with the programs of one project alone.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class GuideIT {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
@@ -68,11 +70,12 @@ class GuideIT {
   @TempDir Path temporary;
 
   static List<Kind> kinds() {
-    return List.of(Kind.OURS, Kind.GO_3_5);
+    return List.of(Kind.OURS, Kind.GO_FROM_3_5);
   }
 
   @ParameterizedTest
   @MethodSource("kinds")
+  @ReleaseCases(1)
   void threeRestoredMembersServeEverything(Kind kind) throws IOException, InterruptedException {
     Files.createDirectory(temporary.resolve("guide"));
     ClusterPlan restored = ClusterPlan.of(3);

@@ -9,7 +9,6 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
 import io.fireweed.api.rpc.RangeRequest;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.grpc.StatusRuntimeException;
@@ -22,17 +21,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Clusters with more to do than they can, for as long as it takes to see what that does to them.
 /// `-Dminutes=N` for another length than ten minutes.
-@Slow
+@Tag("cluster")
+@Tag("soak")
+@Isolated
 class HeavyLoadIT {
   private static final int CLIENTS = 24;
   private static final int KEYS = 2000;
   private static final int COMPACT_AFTER = 20_000;
-  private static final long MINUTES = Long.getLong("minutes", TestTier.rounds(10));
+  private static final long MINUTES = Long.getLong("minutes", TestTier.rounds(10, 10));
   private static final int BIG_VALUE = 1 << 20;
   private static final int BIG_VALUES = 1100;
 

@@ -2,7 +2,7 @@ package io.fireweed.it.cluster;
 
 import static io.fireweed.it.cluster.Kind.GO_3_4;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
-import static io.fireweed.it.cluster.Kind.GO_3_7;
+import static io.fireweed.it.cluster.Kind.GO_FROM_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,12 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Members killed, stopped and frozen while clients write through all of them: no acknowledged
 /// write is lost, no read is stale, and all members end with the same.
+@Tag("cluster")
+@Tag("gate")
 class KilledClusterIT {
   private static final int ROUNDS = TestTier.rounds(3, 12);
   private static final int WRITES = 100;
@@ -30,13 +33,9 @@ class KilledClusterIT {
 
   static List<List<Kind>> splits() {
     return TestTier.cases(
+        List.of(List.of(OURS, OURS, OURS), List.of(OURS, GO_FROM_3_5, GO_FROM_3_5)),
         List.of(
-            List.of(OURS, OURS, OURS),
-            List.of(OURS, OURS, GO_3_5),
-            List.of(OURS, GO_3_5, GO_3_5),
-            List.of(OURS, OURS, GO_3_7),
-            List.of(OURS, GO_3_7, GO_3_7)),
-        List.of(
+            List.of(OURS, OURS, GO_FROM_3_5),
             List.of(OURS, GO_3_4, GO_3_5),
             List.of(GO_3_5, GO_3_5, GO_3_5),
             List.of(OURS, OURS, OURS, OURS, OURS)));
@@ -44,7 +43,7 @@ class KilledClusterIT {
 
   @ParameterizedTest
   @MethodSource("splits")
-  @GateCases(3)
+  @GateCases(2)
   void clusterKeepsWhatItAcknowledged(List<Kind> kinds) {
     SeededRandom.check(1, random -> live(kinds, random));
   }
@@ -54,9 +53,8 @@ class KilledClusterIT {
     Path folder = Files.createTempDirectory(temporary, "cluster");
     // Snapshots and cuts of the log shall fall into the rounds, too.
     // And whoever leads compares what the others hold.
-    String check = kinds.contains(GO_3_7) ? "--corrupt" : "--experimental-corrupt";
-    try (Cluster cluster =
-        Cluster.found(folder, kinds, "--snapshot-count=500", check + "-check-time=2s")) {
+    String check = kinds.getLast().graduated("--corrupt-check-time=2s");
+    try (Cluster cluster = Cluster.found(folder, kinds, "--snapshot-count=500", check)) {
       for (int round = 0; round < ROUNDS; round++) {
         Fault fault = Fault.of(round, random);
         try (Load load = Load.start(cluster, history, "r" + round, random.nextLong())) {

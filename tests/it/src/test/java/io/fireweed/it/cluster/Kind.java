@@ -3,8 +3,16 @@ package io.fireweed.it.cluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.it.served.OurPrograms;
 import io.fireweed.it.served.Subject;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.converter.ConvertWith;
+import org.junit.jupiter.params.converter.TypedArgumentConverter;
 
 /// A program that can be a member.
 public enum Kind {
@@ -26,6 +34,18 @@ public enum Kind {
     }
   };
 
+  /// The upstream etcd of this run, for a test that any release can pass.
+  public static final Kind GO = of(EtcdPrograms.releaseFrom("3.4"));
+
+  /// The same for a test that needs what 3.5 has brought, such as `etcdutl`.
+  public static final Kind GO_FROM_3_5 = of(EtcdPrograms.releaseFrom("3.5"));
+
+  /// For `@MethodSource`: each upstream etcd of this run.
+  public static final String EACH_RELEASE = "io.fireweed.it.cluster.Kind#releases";
+
+  /// For `@MethodSource`: those, and then our member.
+  public static final String EACH = "io.fireweed.it.cluster.Kind#releasesAndOurs";
+
   /// Little, since a test may run many; and what a member needs must not grow with its work.
   private static final int HEAP_MEBIBYTES = 128;
 
@@ -35,6 +55,44 @@ public enum Kind {
 
   Kind(Subject subject) {
     this.subject = subject;
+  }
+
+  /// Lets the source of a parameter name [#GO] and [#GO_FROM_3_5] too.
+  @Target(ElementType.PARAMETER)
+  @Retention(RetentionPolicy.RUNTIME)
+  @ConvertWith(NameReader.class)
+  public @interface Named {}
+
+  static final class NameReader extends TypedArgumentConverter<String, Kind> {
+    NameReader() {
+      super(String.class, Kind.class);
+    }
+
+    @Override
+    protected Kind convert(String name) {
+      return switch (name) {
+        case "GO" -> GO;
+        case "GO_FROM_3_5" -> GO_FROM_3_5;
+        default -> valueOf(name);
+      };
+    }
+  }
+
+  private static Kind of(String release) {
+    return valueOf("GO_" + release.replace('.', '_'));
+  }
+
+  public static List<Kind> releases() {
+    return EtcdPrograms.releases().stream().map(Kind::of).toList();
+  }
+
+  public static List<Kind> releasesAndOurs() {
+    return Stream.concat(releases().stream(), Stream.of(OURS)).toList();
+  }
+
+  /// {@return [Subject#graduated]}
+  public String graduated(String flag) {
+    return subject.graduated(flag);
   }
 
   EtcdPrograms find() {

@@ -31,7 +31,7 @@ final class Load implements AutoCloseable {
   private static final Duration BACKOFF = Duration.ofMillis(50);
 
   /// Between the calls of a client. The gate shares its cores with other tests.
-  private static final Duration PAUSE = Duration.ofMillis(TestTier.isSlow() ? 0 : 30);
+  private static final Duration PAUSE = Duration.ofMillis(TestTier.isSoak() ? 0 : 30);
 
   private final Cluster cluster;
   private final String round;

@@ -3,25 +3,29 @@ package io.fireweed.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member of ours whose directory is gone has forgotten its votes: it is not let back, whatever
 /// it is told of the cluster, until it comes as a new member.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class LostDirectoryIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @EnumSource(names = {"OURS", "GO_3_5"})
-  void aMemberWithoutItsDirectoryComesBackUnderANewIdOnly(Kind others) throws IOException {
+  @ValueSource(strings = {"OURS", "GO_FROM_3_5"})
+  @ReleaseCases(1)
+  void aMemberWithoutItsDirectoryComesBackUnderANewIdOnly(@Kind.Named Kind others)
+      throws IOException {
     try (Cluster cluster = Cluster.found(temporary, List.of(others, others, Kind.OURS))) {
       cluster.fill("k", 100);
       Member lost = cluster.members().getLast();

@@ -1,36 +1,37 @@
 package io.fireweed.it.cluster;
 
 import static io.fireweed.it.cluster.Kind.GO_3_5;
-import static io.fireweed.it.cluster.Kind.GO_3_7;
+import static io.fireweed.it.cluster.Kind.GO_FROM_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A cluster grows, changes and shrinks by `etcdctl member` and `move-leader`, while clients write.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class MemberChangesIT {
   @TempDir Path temporary;
 
   static List<List<Kind>> splits() {
-    return List.of(
-        List.of(OURS, OURS, OURS),
-        List.of(OURS, GO_3_7, GO_3_7),
-        List.of(GO_3_7, OURS, OURS),
-        List.of(OURS, GO_3_5, GO_3_5),
-        List.of(GO_3_5, GO_3_5, GO_3_5));
+    return TestTier.cases(
+        List.of(List.of(OURS, OURS, OURS), List.of(OURS, GO_FROM_3_5, GO_FROM_3_5)),
+        List.of(List.of(GO_FROM_3_5, OURS, OURS), List.of(GO_3_5, GO_3_5, GO_3_5)));
   }
 
   @ParameterizedTest
   @MethodSource("splits")
+  @ReleaseCases(2)
   void everyChangeOfEtcdctlIsMade(List<Kind> kinds) {
     History history = new History();
     // A cluster that ours founds is of 3.7, which Go's 3.5 cannot join.
@@ -38,7 +39,7 @@ class MemberChangesIT {
       try (Load load = Load.start(cluster, history, "changed", 1)) {
         load.awaitWrites(50);
         // The cluster's version has risen to the release of its upstream members.
-        Member learner = addLearner(cluster, kinds.contains(GO_3_7) ? GO_3_7 : GO_3_5);
+        Member learner = addLearner(cluster, kinds.contains(GO_FROM_3_5) ? GO_FROM_3_5 : GO_3_5);
         load.awaitWrites(50);
         promote(cluster, learner);
         load.awaitWrites(50);

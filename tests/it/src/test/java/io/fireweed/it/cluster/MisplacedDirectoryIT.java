@@ -3,20 +3,22 @@ package io.fireweed.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Directories where they do not belong, as they come about when somebody restores machines by hand
 /// at night.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class MisplacedDirectoryIT {
   @TempDir Path temporary;
 
@@ -48,8 +50,9 @@ class MisplacedDirectoryIT {
 
   /// As on the first machine of a Kubernetes cluster, whose etcd is told of itself alone.
   @ParameterizedTest
-  @EnumSource(names = {"OURS", "GO_3_5"})
-  void whoHasLostItsDirectoryFoundsNoClusterWhereTheOldOneIsExpected(Kind others)
+  @ValueSource(strings = {"OURS", "GO_FROM_3_5"})
+  @ReleaseCases(1)
+  void whoHasLostItsDirectoryFoundsNoClusterWhereTheOldOneIsExpected(@Kind.Named Kind others)
       throws IOException {
     try (Cluster cluster = Cluster.found(temporary, List.of(Kind.OURS, others, others))) {
       cluster.fill("k", 50);

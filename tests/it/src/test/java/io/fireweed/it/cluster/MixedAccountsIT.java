@@ -11,7 +11,6 @@ import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -29,11 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whether a request is allowed is decided by each member for itself, when it applies the entry.
-@Slow
+@Tag("cluster")
+@Tag("soak")
 class MixedAccountsIT {
   private static final long LEASE = 7;
 

@@ -4,7 +4,6 @@ import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.OurPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +11,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Hosts with names as Docker and people give them, which `java.net.URI` and the JDK's TLS refuse:
 /// in the URLs of members and clients, in certificates and in the greetings of TLS.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class NamedHostsIT {
   private static final int HEAP_MEBIBYTES = 128;
 

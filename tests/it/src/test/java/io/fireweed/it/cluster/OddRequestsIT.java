@@ -13,18 +13,19 @@ import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.MemberUpdateRequest;
 import io.fireweed.api.rpc.auth.Permission;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Go's members let requests into the log that ours refuse. Then every member has to live with
 /// them.
-@Slow
+@Tag("cluster")
+@Tag("soak")
 class OddRequestsIT {
   @TempDir Path temporary;
 

@@ -10,7 +10,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,24 +21,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// `member add --learner --wait --promote`, and the command line that it prints.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class OneStepJoinIT {
   @TempDir Path work;
 
   static List<List<Kind>> pairs() {
     return List.of(
-        List.of(Kind.GO_3_5, Kind.GO_3_5),
+        List.of(Kind.GO_FROM_3_5, Kind.GO_FROM_3_5),
         List.of(Kind.OURS, Kind.OURS),
         List.of(Kind.GO_3_4, Kind.OURS));
   }
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @ReleaseCases(2)
   void anInterruptedJoinGoesOnAndNoDeadLearnerIsPromoted(List<Kind> kinds) throws Exception {
     ClusterPlan.Member at = ClusterPlan.of(1).members().getFirst();
     try (RealEtcd first = RealEtcd.start(kinds.getFirst().programs(), work.resolve("first"))) {

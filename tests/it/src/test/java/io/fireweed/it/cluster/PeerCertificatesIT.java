@@ -1,6 +1,6 @@
 package io.fireweed.it.cluster;
 
-import static io.fireweed.it.cluster.Kind.GO_3_5;
+import static io.fireweed.it.cluster.Kind.GO_FROM_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,6 @@ import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Authority.Identity;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -26,11 +25,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whose certificates members of both kinds take, and how they get new ones while they run.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class PeerCertificatesIT {
   @TempDir Path temporary;
 
@@ -39,7 +40,7 @@ class PeerCertificatesIT {
     Authority old = Authority.create(temporary, "old");
     Authority next = Authority.create(temporary, "next");
     // Of two members neither can do anything without the other.
-    try (TappedCluster net = new TappedCluster(temporary, "https", List.of(GO_3_5, OURS))) {
+    try (TappedCluster net = new TappedCluster(temporary, "https", List.of(GO_FROM_3_5, OURS))) {
       Cluster cluster = net.cluster();
       Member go = cluster.members().getFirst();
       Member ours = cluster.members().getLast();
@@ -72,7 +73,7 @@ class PeerCertificatesIT {
   void whoIsRefusedForItsAddressSaysWhereToLook() throws IOException {
 
     Authority authority = Authority.create(temporary, "peers");
-    try (TappedCluster net = new TappedCluster(temporary, "https", List.of(GO_3_5, OURS))) {
+    try (TappedCluster net = new TappedCluster(temporary, "https", List.of(GO_FROM_3_5, OURS))) {
       Member go = net.cluster().members().getFirst();
       Member ours = net.cluster().members().getLast();
       trust(go, authority);

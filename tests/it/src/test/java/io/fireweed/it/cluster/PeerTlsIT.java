@@ -4,21 +4,22 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Authority;
-import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members of both kinds that show each other certificates, whoever calls and whoever leads.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class PeerTlsIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_5", "GO_3_7"})
-  void membersWithCertificatesFollowEachOther(Kind etcd) {
+  @ValueSource(strings = {"GO_FROM_3_5"})
+  void membersWithCertificatesFollowEachOther(@Kind.Named Kind etcd) {
     Authority authority = Authority.create(temporary, "peers");
     Authority.Identity member = authority.issue("member");
     try (Cluster cluster =

@@ -9,7 +9,7 @@ import com.google.protobuf.CodedInputStream;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import io.fireweed.it.served.Ask;
@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +52,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// 18. hold back the cluster's version (`oursWritesWhatTheOldestReads`);
 /// 19. trust a stream that nobody reads (`streamsOutlastSilenceLossAndCuts`);
 /// 20. cause an election when a snapshot is installed (`oneSlowSnapshotIsEnough`).
-@Slow
+@Tag("cluster")
+@Tag("soak")
 class PeerTrapsIT {
   private static final List<Kind> MIXED = List.of(OURS, GO_3_5, GO_3_4);
 
@@ -305,6 +307,7 @@ class PeerTrapsIT {
   /// Traps 7, 8, 9 and 20.
   @ParameterizedTest
   @CsvSource({"OURS,GO_3_5", "OURS,GO_3_4", "GO_3_5,OURS"})
+  @ReleaseCases(1)
   void oneSlowSnapshotIsEnough(Kind sender, Kind receiver) throws IOException {
     try (TappedCluster net =
         new TappedCluster(temporary, "http", List.of(sender, GO_3_5, receiver), FLAGS)) {

@@ -6,13 +6,15 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -20,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// One snapshot restored for three members, whoever restores it and whoever starts on it, in any
 /// order: together they serve what was saved.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class RestoredClusterIT {
   private static final int KEYS = 200;
 
@@ -30,19 +33,22 @@ class RestoredClusterIT {
   record Origin(Kind restorer, List<Kind> members) {}
 
   static List<Origin> origins() {
-    return List.of(
-        new Origin(Kind.OURS, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
-        new Origin(Kind.OURS, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4)),
-        new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.GO_3_5, Kind.OURS)),
-        new Origin(Kind.OURS, List.of(Kind.OURS, Kind.GO_3_7, Kind.OURS)),
-        new Origin(Kind.GO_3_7, List.of(Kind.GO_3_7, Kind.GO_3_7, Kind.OURS)),
-        new Origin(Kind.GO_3_4, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
-        new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
-        new Origin(Kind.OURS, List.of(Kind.GO_3_5, Kind.GO_3_5, Kind.GO_3_5)));
+    return TestTier.cases(
+        List.of(
+            new Origin(Kind.OURS, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
+            new Origin(Kind.OURS, List.of(Kind.OURS, Kind.GO_3_7, Kind.OURS)),
+            new Origin(Kind.GO_3_7, List.of(Kind.GO_3_7, Kind.GO_3_7, Kind.OURS))),
+        List.of(
+            new Origin(Kind.OURS, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4)),
+            new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.GO_3_5, Kind.OURS)),
+            new Origin(Kind.GO_3_4, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
+            new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
+            new Origin(Kind.OURS, List.of(Kind.GO_3_5, Kind.GO_3_5, Kind.GO_3_5))));
   }
 
   @ParameterizedTest
   @MethodSource("origins")
+  @ReleaseCases({2, 3})
   void membersOfOneSnapshotFindEachOther(Origin origin) {
     EtcdPrograms tool = origin.restorer().programs();
     List<Kind> kinds = origin.members();
@@ -78,6 +84,7 @@ class RestoredClusterIT {
   /// rows of the one that took its place.
   @ParameterizedTest
   @MethodSource("replaced")
+  @ReleaseCases(1)
   void whoWasReplacedIsBackAfterARestoreForTheFounders(Kind lost, Kind first) {
     Path snapshot = temporary.resolve("replaced.db");
     ClusterPlan founders;

@@ -29,7 +29,7 @@ import io.fireweed.api.rpc.election.LeaderRequest;
 import io.fireweed.api.rpc.lock.LockGrpc;
 import io.fireweed.api.rpc.lock.LockRequest;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.conformance.ProxyProcess;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
@@ -46,13 +46,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Rights change at the leader, and a follower is asked before it has heard of that.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class RightsBehindIT {
   /// How long the follower stays behind once it is asked. The answers do not depend on it.
   private static final Duration BEHIND = Duration.ofMillis(700);
@@ -74,6 +76,7 @@ class RightsBehindIT {
 
   @ParameterizedTest
   @EnumSource(names = {"OURS", "GO_3_7"})
+  @ReleaseCases(1)
   void aFollowerJudgesByTheStateThatItAnswersFrom(Kind kind) throws IOException {
     try (TappedCluster started =
         new TappedCluster(

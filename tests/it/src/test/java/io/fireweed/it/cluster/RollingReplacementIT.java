@@ -1,22 +1,24 @@
 package io.fireweed.it.cluster;
 
 import static io.fireweed.it.cluster.Kind.GO_3_5;
-import static io.fireweed.it.cluster.Kind.GO_3_7;
+import static io.fireweed.it.cluster.Kind.GO_FROM_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A cluster of Go's etcd is replaced member by member, and back, while clients write.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class RollingReplacementIT {
   private static final int WRITES = 50;
 
@@ -24,8 +26,8 @@ class RollingReplacementIT {
 
   /// {@return whose cluster it is, and by whom it is replaced}
   static List<Arguments> pairs() {
-    return List.of(
-        Arguments.of(GO_3_5, OURS), Arguments.of(GO_3_7, OURS), Arguments.of(GO_3_5, GO_3_5));
+    return TestTier.cases(
+        List.of(Arguments.of(GO_FROM_3_5, OURS)), List.of(Arguments.of(GO_3_5, GO_3_5)));
   }
 
   /// The directory stays, another program starts on it.

@@ -9,7 +9,7 @@ import io.fireweed.fixtures.NameServer;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.net.tls.PemFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,20 +22,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Ours and Go's members find each other by SRV records, in namespaces where the test's name server
 /// is the machine's and loopback is the only network.
-@Slow
+@Tag("cluster")
+@Tag("release")
 class SrvDiscoveryIT {
   @TempDir Path work;
 
   /// 3.4.23 does not start without records for TLS.
   @ParameterizedTest
-  @CsvSource({"_etcd-server, GO_3_5", "_etcd-server-ssl, GO_3_4"})
-  void membersOfAllKindsAgreeOnTheCluster(String service, Kind third) throws Exception {
+  @CsvSource({"_etcd-server, GO_FROM_3_5", "_etcd-server-ssl, GO_3_4"})
+  @ReleaseCases(1)
+  void membersOfAllKindsAgreeOnTheCluster(String service, @Kind.Named Kind third) throws Exception {
 
     OwnNames names = OwnNames.assume(work, "127.0.0.1 localhost m1.a.test m2.a.test m3.a.test\n");
     // As a public authority would: trusted by the machine, and for the domain, not for the hosts.
@@ -58,7 +61,7 @@ class SrvDiscoveryIT {
     java.addAll(
         List.of(
             "-cp", System.getProperty("java.class.path"), Inside.class.getName(), work.toString()));
-    Stream.of(Kind.OURS, Kind.GO_3_5, third)
+    Stream.of(Kind.OURS, Kind.GO_FROM_3_5, third)
         .forEach(kind -> java.add(kind.programs().etcd().toString()));
     java.addAll(
         List.of(

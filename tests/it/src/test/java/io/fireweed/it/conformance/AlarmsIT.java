@@ -20,9 +20,12 @@ import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Alarms and the quota.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class AlarmsIT extends OwnServer {
   AlarmsIT(Subject subject) {

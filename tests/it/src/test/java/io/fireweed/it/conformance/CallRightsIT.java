@@ -27,9 +27,12 @@ import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import io.grpc.Status;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Who may make the calls that are not about keys: nobody, a user, or root alone.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class CallRightsIT extends GuardedServer {
   private static final String UNKNOWN_MEMBER = "etcdserver: member not found";

@@ -22,7 +22,6 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Authority.Identity;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Subject;
@@ -35,12 +34,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clients with certificates: who is let in, and who they are.
+@Tag("server")
+@Tag("gate")
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#oneEtcdAndOurs")
 class CertificatesIT {
@@ -73,7 +75,7 @@ class CertificatesIT {
 
   /// A member refuses a write that a change of users has overtaken, and the client repeats it.
   @Test
-  @Slow
+  @Tag("release")
   void ourClientWritesWithACertificateWhileUsersAreAdded() {
     try (SecureServer server = SecureServer.start(subject, temporary.resolve("m1"), authority)) {
       Client root = server.as(ofRoot);
@@ -101,7 +103,7 @@ class CertificatesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void itsCommonNameIsTheUserUnlessATokenSaysOtherwise() {
     try (SecureServer server = SecureServer.start(subject, temporary.resolve("m1"), authority)) {
       Client user = server.as(ofUser);

@@ -22,9 +22,12 @@ import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members, status and what else a cluster of one answers.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class ClusterIT extends OwnServer {
   ClusterIT(Subject subject) {

@@ -15,9 +15,12 @@ import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compactions, and the hash of the keyspace around them.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class CompactionIT extends OwnServer {
   CompactionIT(Subject subject) {

@@ -14,9 +14,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a member says of its health over HTTP, without and with alarms.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class HealthIT extends OwnServer {
   private static final Duration LIMIT = Duration.ofSeconds(20);

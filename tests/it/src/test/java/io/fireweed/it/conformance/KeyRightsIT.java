@@ -30,9 +30,12 @@ import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which keys a user may read and write. The user `v` with the role `s` begins with no right.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class KeyRightsIT extends GuardedServer {
   private static final Permission.Type READ = Permission.Type.READ;

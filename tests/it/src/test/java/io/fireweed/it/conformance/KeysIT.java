@@ -17,11 +17,14 @@ import io.fireweed.it.served.Refusal;
 import io.fireweed.it.served.Subject;
 import io.grpc.Status;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Puts and deletes.
+@Tag("server")
+@Tag("gate")
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#allWithOneEtcd")
 class KeysIT extends SharedServer {

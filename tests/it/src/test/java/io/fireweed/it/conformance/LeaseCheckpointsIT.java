@@ -2,7 +2,6 @@ package io.fireweed.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.WriteTx;
@@ -15,6 +14,7 @@ import io.fireweed.it.served.Subject;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// A leader writes it down after five minutes, which is too long to wait for; so the tests write it
 /// where the leader would have.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class LeaseCheckpointsIT {
   private static final long WHOLE_SECONDS = 10_000;
@@ -91,7 +93,7 @@ class LeaseCheckpointsIT {
 
   /// What a member that wrote checkpoints left holds for one that does not, too.
   @Test
-  @Slow
+  @Tag("release")
   void whatIsWrittenDownHoldsWhoeverReadsIt() throws IOException {
     try (Server server = start()) {
       grant(server, 1);

@@ -4,13 +4,15 @@ import static io.fireweed.it.served.Ask.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Subject;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Leases over a restart.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class LeaseRestartIT extends OwnServer {
   LeaseRestartIT(Subject subject) {
@@ -39,7 +41,7 @@ class LeaseRestartIT extends OwnServer {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aShortLeaseEndsAfterTheRestart() {
     client.grant(1, 15);
     client.put(Ask.put("a", "1").setLease(1));

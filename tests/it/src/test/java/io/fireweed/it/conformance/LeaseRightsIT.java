@@ -29,9 +29,12 @@ import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which leases a user may use. The user `v` with the role `s` may do everything with the key `v`.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class LeaseRightsIT extends GuardedServer {
   LeaseRightsIT(Subject subject) {

@@ -19,9 +19,12 @@ import io.fireweed.it.served.Subject;
 import io.fireweed.it.served.WatchStream;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Leases: granted, renewed, revoked, expired.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class LeasesIT extends SharedServer {
   private static final Duration LIMIT = Duration.ofSeconds(60);

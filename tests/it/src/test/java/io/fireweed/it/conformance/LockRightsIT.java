@@ -20,7 +20,6 @@ import io.fireweed.api.rpc.lock.LockGrpc;
 import io.fireweed.api.rpc.lock.LockRequest;
 import io.fireweed.api.rpc.lock.LockResponse;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Subject;
@@ -29,10 +28,12 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Locks and elections while rights change, and what a call that fails leaves behind.
-@Slow
+@Tag("server")
+@Tag("release")
 @EverySubject
 class LockRightsIT extends GuardedServer {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

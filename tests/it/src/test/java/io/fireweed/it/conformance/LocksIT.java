@@ -26,9 +26,12 @@ import java.util.Iterator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Locks and elections, which the server keeps with keys and leases.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class LocksIT extends SharedServer {
   LocksIT(Subject subject) {

@@ -28,7 +28,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -43,11 +42,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The gateway and the gRPC proxy, beside Go's.
-@Slow
+@Tag("server")
+@Tag("release")
 class ProxiesIT {
   private static final String PROXY = "grpc-proxy";
   private static final String SHARED = "\netcd_grpc_proxy_watchers_coalescing_total ";

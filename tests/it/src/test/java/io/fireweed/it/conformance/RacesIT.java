@@ -11,9 +11,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Calls on one key or lease by many at a time.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class RacesIT extends SharedServer {
   private static final int CALLERS = 8;

@@ -23,9 +23,12 @@ import java.util.Iterator;
 import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reads of ranges: bounds, limits, orders, filters, revisions.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class RangesIT extends SharedServer {
   private long base;

@@ -12,9 +12,12 @@ import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import io.fireweed.it.served.WatchStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What must be the same after a crash or a stop, around compactions.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class RestartsIT extends OwnServer {
   RestartsIT(Subject subject) {

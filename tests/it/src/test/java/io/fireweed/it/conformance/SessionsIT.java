@@ -30,9 +30,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Who a caller is: passwords, and the tokens that are given for them.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class SessionsIT extends GuardedServer {
   SessionsIT(Subject subject) {

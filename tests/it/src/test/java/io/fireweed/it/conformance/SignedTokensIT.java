@@ -20,7 +20,6 @@ import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
@@ -33,12 +32,15 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tokens that say themselves whose they are, signed with keys of each kind.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class SignedTokensIT {
   private static final MemberListRequest MEMBERS = MemberListRequest.getDefaultInstance();
@@ -75,7 +77,7 @@ class SignedTokensIT {
 
   /// The other test takes a key of another kind.
   static List<String> methods() {
-    return TestTier.isSlow()
+    return TestTier.isPastGate()
         ? List.of("RS256", "RS512", "PS384", "ES256", "HS256", "EdDSA")
         : List.of("RS256");
   }
@@ -187,7 +189,7 @@ class SignedTokensIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whoCannotSignGivesNoToken() {
     KeyFiles keys = KeyFiles.create("PS384", temporary);
     server =

@@ -27,9 +27,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The stream of a db snapshot.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class SnapshotsIT extends OwnServer {
   private static final int DIGEST_BYTES = 32;

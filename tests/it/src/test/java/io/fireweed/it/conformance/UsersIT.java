@@ -38,9 +38,12 @@ import io.fireweed.storage.auth.BcryptHasher;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Users and roles: made, listed, changed, taken away.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class UsersIT extends GuardedServer {
   private static final Permission.Type READ = Permission.Type.READ;

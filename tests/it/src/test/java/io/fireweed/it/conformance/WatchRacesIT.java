@@ -18,9 +18,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Watches made, canceled and told of progress while others write.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class WatchRacesIT extends SharedServer {
   private static final int WRITES = 300;

@@ -22,12 +22,15 @@ import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
 import io.fireweed.it.served.WatchStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who may watch which keys. etcd asks once, when the watch is made; we ask at each change of
 /// rights.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class WatchRightsIT extends GuardedServer {
   private static final String DENIED =

@@ -10,13 +10,16 @@ import io.fireweed.it.served.Subject;
 import io.fireweed.it.served.WatchStream;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Watches where history ends: compactions, restarts; and how far a watch came.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class WatchedPastIT extends OwnServer {
   WatchedPastIT(Subject subject) {
-    super(subject, "--experimental-watch-progress-notify-interval=1s");
+    super(subject, subject.graduated("--watch-progress-notify-interval=1s"));
   }
 
   @Test

@@ -18,9 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Watches on a running store.
+@Tag("server")
+@Tag("gate")
 @EverySubject
 class WatchesIT extends SharedServer {
   private static final Duration A_MOMENT = Duration.ofMillis(300);

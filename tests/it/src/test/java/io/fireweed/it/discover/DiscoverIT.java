@@ -8,7 +8,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.KubeadmManifests;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.Checkout;
@@ -20,13 +19,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each layout around a real etcd, and each refusal with the flag that settles it.
-@Slow
+@Tag("operation")
+@Tag("release")
 class DiscoverIT {
   private static final String CONFIGURATION = "/etc/fireweed/fireweed.yaml";
   private static final String DISCOVER = "fireweed init /mnt/backup/etcd --discover";

@@ -8,7 +8,6 @@ import static io.fireweed.it.discover.KubesprayMachine.SSL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.Page;
@@ -20,11 +19,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The keys of an API server whose etcd is not kubeadm's are saved, and bring its Secrets back.
-@Slow
+@Tag("operation")
+@Tag("release")
 class KubesprayIT {
   private static final String CONFIGURATION = "/etc/fireweed/fireweed.yaml";
   private static final String DISCOVER = "fireweed init /mnt/backup/etcd --discover";

@@ -27,7 +27,7 @@ record KubesprayMachine(IsolatedMachine machine) {
   private static final String HOST = "10.9.0.1";
 
   static EtcdPrograms etcd() {
-    return EtcdPrograms.find("3.6").orElseGet(() -> EtcdPrograms.assume("3.5"));
+    return EtcdPrograms.assumeFrom("3.5");
   }
 
   /// Installs and starts etcd, but not the API server.

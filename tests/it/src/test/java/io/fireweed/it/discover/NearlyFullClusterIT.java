@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members that run as the user `etcd` lose one disk, or at 90 % of their quota all disks.
-@Slow
+@Tag("operation")
+@Tag("release")
 class NearlyFullClusterIT {
   private static final long QUOTA_BYTES = 16 << 20;
   private static final int MAX_TRANSACTIONS = 400;
@@ -46,7 +47,7 @@ class NearlyFullClusterIT {
 
   @BeforeEach
   void start() throws IOException {
-    machine = new IsolatedMachine(folder, EtcdPrograms.assume("3.4"));
+    machine = new IsolatedMachine(folder, EtcdPrograms.assumeFrom("3.4"));
     for (int n : MEMBERS) {
       machine.write("/etc/systemd/system/m" + n + ".service", UNIT.formatted(n, QUOTA_BYTES));
       machine.run("install -d -m 700 -o etcd /var/lib/m%d; systemctl start m%<d".formatted(n));

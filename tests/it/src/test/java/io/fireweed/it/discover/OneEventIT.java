@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
@@ -14,11 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A machine is neither `ready` nor `covered` while the loss of its disk would lose the cluster.
-@Slow
+@Tag("operation")
+@Tag("release")
 class OneEventIT {
   private static final String CONFIGURATION = "/etc/fireweed/fireweed.yaml";
   private static final String DISCOVER = "fireweed init /mnt/backup/etcd --discover";
@@ -38,7 +39,7 @@ class OneEventIT {
 
   @BeforeEach
   void boot() throws IOException {
-    machine = new IsolatedMachine(folder, EtcdPrograms.assume("3.4"));
+    machine = new IsolatedMachine(folder, EtcdPrograms.assumeFrom("3.4"));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.fireweed.it.discover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import java.io.IOException;
@@ -11,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Recoveries of an etcd that runs as a user of its own, after its disk or machine was replaced.
-@Slow
+@Tag("operation")
+@Tag("release")
 class ReplacedDiskIT {
   private static final String UNIT = "/usr/lib/systemd/system/etcd.service";
   private static final String INIT =
@@ -39,7 +40,7 @@ class ReplacedDiskIT {
 
   @BeforeEach
   void boot() throws IOException {
-    machine = new IsolatedMachine(folder, EtcdPrograms.assume("3.4"));
+    machine = new IsolatedMachine(folder, EtcdPrograms.assumeFrom("3.4"));
     machine.run("install -d -m 700 -o etcd -g etcd /var/lib/etcd /mnt/data /mnt/log");
   }
 

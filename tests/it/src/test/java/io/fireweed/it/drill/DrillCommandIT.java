@@ -2,11 +2,12 @@ package io.fireweed.it.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.served.Subject;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed drill` as a process: what it prints, how it ends, what it leaves.
-@Slow
+@Tag("restore")
+@Tag("release")
 class DrillCommandIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(4);
   private static final int INTERRUPTED = 143;
@@ -107,7 +110,7 @@ class DrillCommandIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void withEtcdEverythingIsProven(String release) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     ProgramRun run = drill("--etcd=" + programs.etcd(), "--load=1s");
@@ -183,6 +186,7 @@ class DrillCommandIT {
   /// The moment is that in which the members have been started, and others around it.
   @ParameterizedTest
   @ValueSource(longs = {-400, -100, 0, 100, 300, 1000})
+  @ReleaseCases({1, 3, 6})
   void anInterruptedDrillLeavesNoProcessAndNoDirectory(long millisAfterStart) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     List<String> command = command("--etcd=" + programs.etcd());
@@ -251,6 +255,7 @@ class DrillCommandIT {
 
   @ParameterizedTest
   @EnumSource(names = {"OURS", "ETCD_3_4", "ETCD_3_5", "ETCD_3_6", "ETCD_3_7"})
+  @ReleaseCases({1, 5})
   void theMembersListenOnlyInAFolderThatNobodyElseCanEnter(Subject subject) throws Exception {
     Process process =
         new ProcessBuilder(command("--etcd=" + subject.programs().etcd(), "--load=10m"))

@@ -2,14 +2,15 @@ package io.fireweed.it.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A drill reads back with the login of the configuration.
-@Slow
+@Tag("restore")
+@Tag("release")
 class DrillLoginIT extends Scenarios {
   private static final String LOGIN = ", user: root, password: x";
 

@@ -6,7 +6,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The commands of etcd's guide to disaster recovery, as printed: the snapshot saved from a live
 /// etcd by its own etcdctl, looked at and restored with ours, the members started by etcd.
-@Slow
+@Tag("restore")
+@Tag("release")
 class RecoveryGuideIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(3);
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -58,6 +60,7 @@ class RecoveryGuideIT {
 
   @ParameterizedTest
   @CsvSource({"3.4, etcdctl", "3.4, etcdutl", "3.5, etcdctl", "3.5, etcdutl"})
+  @ReleaseCases(4)
   void threeMembersServeTheKeyspaceOfTheLostOne(String release, String tool) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     State lost = saveSnapshot(programs);

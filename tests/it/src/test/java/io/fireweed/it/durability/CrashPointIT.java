@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -17,16 +16,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A member whose k-th call that forces or changes the disk is its last, or fails.
+@Tag("durability")
+@Tag("gate")
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#memberProcesses")
 class CrashPointIT {
-  private static final int POINTS = TestTier.rounds(6);
+  private static final int POINTS = TestTier.rounds(2, 6);
   private static final int FAILURES = TestTier.rounds(1, 10);
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
@@ -59,7 +61,7 @@ class CrashPointIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void keepsWhatItAcknowledgedWhereverItWasKilled() {
     subject.survives(() ->
         SeededRandom.check(

@@ -3,7 +3,6 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -15,16 +14,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A member whose log was damaged while it stood still. It starts with everything it acknowledged,
 /// or not at all: the durable mark tells how far the log went, right up to the kill. An etcd drops
 /// what follows a hole and says nothing, so it is not asked.
-@Slow
+@Tag("durability")
+@Tag("release")
 class DamagedLogIT {
   private static final int SECTOR = 512;
-  private static final int ROUNDS = TestTier.rounds(20);
+  private static final int ROUNDS = TestTier.rounds(5, 20);
   private static final int WRITES = 400;
 
   @TempDir Path temporary;

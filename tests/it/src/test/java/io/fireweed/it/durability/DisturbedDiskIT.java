@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,9 +28,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A running member whose disk starts to answer otherwise than with success.
-@Slow
+@Tag("durability")
+@Tag("release")
 class DisturbedDiskIT {
-  private static final int ROUNDS = TestTier.rounds(4);
+  private static final int ROUNDS = TestTier.rounds(1, 4);
   private static final int OPEN_FILES_MAX = 300;
   private static final String FIRST_SEGMENT = "member/wal/0000000000000000-0000000000000000.wal";
 
@@ -69,6 +71,7 @@ class DisturbedDiskIT {
     "openat, EMFILE",
     "openat, ENOSPC"
   })
+  @ReleaseCases({3, 4, 6})
   void aCallThatFailsTakesNothingBack(String call, String error) {
     SeededRandom.check(ROUNDS, random -> fail(random, call, error));
   }

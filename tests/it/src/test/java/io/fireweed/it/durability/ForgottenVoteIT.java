@@ -3,7 +3,6 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -15,6 +14,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The log holds the term and the vote, the durable mark how far the log goes. A member that forgot
 /// them could vote twice: it does not start, or starts with all it knew and in a later term.
-@Slow
+@Tag("durability")
+@Tag("release")
 class ForgottenVoteIT {
   /// What happens to a file.
   enum Damage {

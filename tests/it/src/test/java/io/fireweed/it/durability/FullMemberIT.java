@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member whose disk has no more space, or room for no more files; then it grows. An etcd 3.5
 /// does not always find its way back, so none is asked.
+@Tag("durability")
+@Tag("gate")
 class FullMemberIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final int PUTS_MAX = 3_000;
@@ -37,6 +40,7 @@ class FullMemberIT {
   @ParameterizedTest
   @ValueSource(strings = {"66m", "75m", "90m", "140m"})
   @GateCases(2)
+  @ReleaseCases({2, 3})
   void keepsWhatItAcknowledgedAndGoesOnWhenThereIsSpace(String size) throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("small"));
     Assumptions.assumeTrue(
@@ -64,7 +68,8 @@ class FullMemberIT {
   /// What it has room for are the first few files; each snapshot is one more.
   @ParameterizedTest
   @ValueSource(ints = {4, 8, 10, 12})
-  @Slow
+  @Tag("release")
+  @ReleaseCases(2)
   void keepsWhatItAcknowledgedAndGoesOnWhenThereMayBeMoreFiles(int files) throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("few"));
     Assumptions.assumeTrue(
@@ -91,7 +96,7 @@ class FullMemberIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDiskThatMayOnlyBeReadIsRefused() throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("read"));
     Assumptions.assumeTrue(

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -18,16 +17,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A member killed in the middle of a snapshot, a new segment, a compaction, a defrag, or while it
-/// comes up: at the first calls of each kind that changes the disk there; with `-Dtimes=4` at all.
-@Slow
+/// comes up: at the first calls of each kind that changes the disk there; in a soak with
+/// `-Dtimes=4` at all.
+@Tag("durability")
+@Tag("release")
 class InnerCrashPointIT {
-  private static final int POINTS_MAX = TestTier.rounds(15);
+  private static final int POINTS_MAX = TestTier.rounds(3, 15);
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
   @TempDir Path temporary;

@@ -12,12 +12,15 @@ import io.fireweed.it.served.Subject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A member killed while four clients write.
+@Tag("durability")
+@Tag("gate")
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#members")
 class KilledMemberIT {

@@ -3,14 +3,15 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Slow
+@Tag("durability")
+@Tag("release")
 class LoopDiskIT {
   @Test
   void aDiskComesBackAlthoughAnotherNamespaceHasCopiedItsMount(@TempDir Path folder)

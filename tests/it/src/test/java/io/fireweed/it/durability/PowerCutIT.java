@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A member on a file system that suddenly loses everything that was not forced to it.
+@Tag("durability")
+@Tag("gate")
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#memberProcesses")
 class PowerCutIT {
@@ -80,7 +82,7 @@ class PowerCutIT {
 
   /// Otherwise the disk would not lose anything, and the test above proved nothing.
   @Test
-  @Slow
+  @Tag("release")
   void losesThemOrDoesNotStartIfNothingIsForced() throws IOException {
     try (LoopDisk disk = LoopDisk.assume(LoopDisk.Kind.EXT4, temporary.resolve("control"))) {
       boolean lost = false;

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,15 +28,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A lone member whose disk takes its time, or stands still for a while. There is nobody to hand
 /// the lead to: calls wait or time out, nothing is lost, and it goes on when the disk does.
-@Slow
+@Tag("durability")
+@Tag("release")
 class SlowDiskIT {
-  private static final int LIFE_MILLIS = TestTier.rounds(20_000);
+  private static final int LIFE_MILLIS = TestTier.rounds(20_000, 20_000);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path temporary;
 
   @ParameterizedTest
   @ValueSource(ints = {100, 1000})
+  @ReleaseCases(2)
   void nothingIsLostWhenForcingTakesLong(int millis) {
     Traced.assumeTool();
     SeededRandom.check(1, random -> slow(random, millis));

@@ -12,8 +12,8 @@
 /// old. [SlowDiskIT] does not end it. A [Ledger] is the history of one writer, for what needs no
 /// crowd.
 ///
-/// With `-Dslow=true` there are many more rounds, and real etcds are asked too: as controls, which
-/// show that the tests can be passed. They are not held to it, see
+/// In the soak there are many more rounds, and real etcds are asked too: as controls, which show
+/// that the tests can be passed. They are not held to it, see
 /// [io.fireweed.it.served.Subject#survives].
 @NullMarked
 package io.fireweed.it.durability;

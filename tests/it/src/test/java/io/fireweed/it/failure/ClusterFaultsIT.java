@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Member;
 import java.time.Duration;
@@ -13,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two rounds of every row of the table; with `-Dtimes=3` every variant of every row.
-@Slow
+@Tag("cluster")
+@Tag("soak")
 class ClusterFaultsIT {
   private static final int ONLY_LATE = 3;
 
@@ -49,7 +50,7 @@ class ClusterFaultsIT {
             "--jobs",
             "2",
             "--rounds",
-            Integer.toString(TestTier.rounds(2))));
+            Integer.toString(TestTier.rounds(2, 2))));
     ProgramRun run = ProgramRun.of(command, Map.of(), Duration.ofMinutes(170));
 
     assertThat(run.exitCode()).as("%s%s", run.out(), run.err()).isIn(0, ONLY_LATE);

@@ -4,19 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The disk is full before the work is done; then it grows.
+@Tag("tools")
+@Tag("gate")
 class FullDiskIT {
   private static final String THREE =
       "a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380";
@@ -28,7 +31,8 @@ class FullDiskIT {
   /// The db has 73 MB, so the sizes end the disk in the first, second and third member.
   @ParameterizedTest
   @ValueSource(strings = {"4m", "72m", "100m", "190m"})
-  @Slow
+  @Tag("release")
+  @ReleaseCases({1, 3})
   void threeMembersAreRestoredAfterTheDiskGrew(String size) throws IOException {
     Path backup = Fixtures.copyFile("v34-segments/member/snap/db", temporary.resolve("backup.db"));
     List<String> fresh = restore(backup, temporary.resolve("fresh"));
@@ -60,7 +64,7 @@ class FullDiskIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDefragLeavesTheDbAsItWasUntilTheDiskGrew() throws IOException {
     Path small = temporary.resolve("small");
     try (SmallDisk disk = SmallDisk.assume(small, "100m")) {

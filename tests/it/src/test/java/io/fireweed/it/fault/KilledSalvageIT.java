@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,13 +12,15 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A salvage killed at random moments.
-@Slow
+@Tag("tools")
+@Tag("release")
 class KilledSalvageIT {
-  private static final int KILLS = TestTier.rounds(40);
+  private static final int KILLS = TestTier.rounds(10, 40);
 
   @TempDir Path temporary;
 

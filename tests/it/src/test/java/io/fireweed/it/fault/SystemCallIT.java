@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.fault.Traces.Disturbance;
 import io.fireweed.it.fault.Traces.Point;
@@ -22,10 +21,13 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every system call by which a program changes the disk, failing or being its last.
+@Tag("tools")
+@Tag("gate")
 class SystemCallIT {
   private static final int SAMPLED = TestTier.rounds(3, 25);
 
@@ -54,7 +56,7 @@ class SystemCallIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRestoreIntoAnEmptyDirectoryWithTheWalBesideTheMember() {
     sweep(
         Program.ETCDUTL,
@@ -66,7 +68,7 @@ class SystemCallIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRestoreWithTheWalElsewhere() {
     sweep(
         Program.ETCDUTL,
@@ -75,7 +77,7 @@ class SystemCallIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRestoreOfThreeMembers() {
     List<String> words =
         List.of("restore", at("backup.db"), "--members", THREE, "--output-dir", at("three"));
@@ -83,14 +85,14 @@ class SystemCallIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aSalvage() {
     List<String> words = List.of("salvage", at(DEAD), "--output", at("salvaged.db"));
     sweep(Program.FIREWEED, words, to -> Fixtures.copyTree("v34-dirty", to.resolve(DEAD)));
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDefrag() {
     sweep(
         Program.ETCDUTL,
@@ -109,7 +111,7 @@ class SystemCallIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatOnlyReadsWritesNothing() {
     backup(folder);
     Path log = temporary.resolve("log");

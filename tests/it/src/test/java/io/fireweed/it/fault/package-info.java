@@ -9,7 +9,7 @@
 /// one line and has done nothing that anyone can see, one that is killed leaves nothing in the way,
 /// and in each case the next attempt gives what an undisturbed one gives.
 ///
-/// With `-Dslow=true` (`./dev check --slow`) the samples are larger; `-Dtimes=20` takes every call.
+/// In the soak the samples are larger; `-Dtimes=20` takes every call.
 @NullMarked
 package io.fireweed.it.fault;
 

@@ -11,7 +11,6 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TcpRelay;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
@@ -39,11 +38,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters come, change, hang and go while one agent backs them up.
-@Slow
+@Tag("backup")
+@Tag("release")
 class FleetIT {
   private static final String READ_AGAIN = "are read again";
 

@@ -49,9 +49,7 @@ final class FleetMachine {
 
   /// {@return the newest etcd that is installed}
   static EtcdPrograms etcd() {
-    return EtcdPrograms.find("3.7")
-        .or(() -> EtcdPrograms.find("3.6"))
-        .orElseGet(() -> EtcdPrograms.assumeAny().getLast());
+    return EtcdPrograms.assumeAny().getLast();
   }
 
   Path folder() {

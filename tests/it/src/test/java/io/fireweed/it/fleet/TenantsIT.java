@@ -3,17 +3,18 @@ package io.fireweed.it.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tenants share an etcd as with Kamaji: each has a prefix, a user and a role.
-@Slow
+@Tag("backup")
+@Tag("release")
 class TenantsIT {
   private static final String ROOT = "root:secret";
 

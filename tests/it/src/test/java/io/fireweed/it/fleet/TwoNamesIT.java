@@ -7,7 +7,6 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.served.OurPrograms;
@@ -15,12 +14,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A file of `clusters-dir` was copied, and leads to the cluster of another name.
-@Slow
+@Tag("backup")
+@Tag("release")
 class TwoNamesIT {
   @TempDir Path root;
 

@@ -14,7 +14,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
@@ -36,12 +35,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The guide's change of the authority, on three members that share one folder as pods share their
 /// Secret.
-@Slow
+@Tag("chart")
+@Tag("release")
 class AuthorityChangeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("patience", 240));
 
@@ -55,7 +56,7 @@ class AuthorityChangeIT {
 
   @BeforeEach
   void install() throws IOException {
-    etcd = EtcdPrograms.assume("3.5");
+    etcd = EtcdPrograms.assumeFrom("3.5");
     assumeTrue(shell("openssl version").exitCode() == 0, "openssl is not installed");
     GuideCertificates.make(folder, "shop");
     shell(Namespace.commands("Change the authority", "cat ")).requireSuccess();

@@ -1,13 +1,16 @@
 package io.fireweed.it.helm;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A cluster of upstream etcd through its changes and disasters.
-@Slow
+@Tag("chart")
+@Tag("soak")
+@Isolated
 class ChartIT extends ChartStory {
   @Test
   void theGuideHoldsOnRealNodes() throws IOException {

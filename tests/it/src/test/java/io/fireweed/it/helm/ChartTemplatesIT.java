@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.SettingsFile;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What Helm makes of the packaged chart, without a cluster.
-@Slow
+@Tag("chart")
+@Tag("release")
 class ChartTemplatesIT {
   private static final Path HELM = Checkout.root().resolve(".fireweed/kubernetes/bin/helm");
 

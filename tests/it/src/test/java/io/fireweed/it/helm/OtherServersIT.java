@@ -1,13 +1,16 @@
 package io.fireweed.it.helm;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// The chart beside somebody else's etcd, and with Fireweed's own server.
-@Slow
+@Tag("chart")
+@Tag("soak")
+@Isolated
 class OtherServersIT extends ChartStory {
   @Test
   void theGuideHoldsOnRealNodes() throws IOException {

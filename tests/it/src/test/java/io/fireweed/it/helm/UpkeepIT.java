@@ -1,15 +1,20 @@
 package io.fireweed.it.helm;
 
 import io.fireweed.fixtures.EarlierRelease;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
+import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// What happens to a release over the years, on one node. Any etcd from 3.5.24 on will do.
-@Slow
+@Tag("chart")
+@Tag("release")
+@ResourceLock(MachineRoom.KUBERNETES)
 class UpkeepIT extends ChartStory {
   @Test
   void theGuideHoldsOnARealNode() throws IOException {
@@ -30,7 +35,9 @@ class UpkeepIT extends ChartStory {
     steps.put("changeAuthority", upkeep::changeAuthority);
     steps.put("changeUser", upkeep::changeUser);
     steps.put("recoverAsNewUser", upkeep::recoverAsNewUser);
-    steps.put("upgradeLastRelease", () -> upgradeLastRelease(node));
+    if (TestTier.isSoak()) {
+      steps.put("upgradeLastRelease", () -> upgradeLastRelease(node));
+    }
   }
 
   private static void upgradeLastRelease(SystemdMachine node) {

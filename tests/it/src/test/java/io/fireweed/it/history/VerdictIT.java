@@ -11,10 +11,13 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A verdict finds lies: else no test that ends with one would say anything.
+@Tag("server")
+@Tag("gate")
 class VerdictIT {
   @TempDir Path temporary;
 

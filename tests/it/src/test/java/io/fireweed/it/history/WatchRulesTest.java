@@ -11,10 +11,13 @@ import io.fireweed.it.history.WatchRules.Rule;
 import io.fireweed.it.served.Ask;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("server")
+@Tag("gate")
 class WatchRulesTest {
   private static final Event A2 = put("k/a", 2, 2);
   private static final Event B2 = put("k/b", 2, 2);

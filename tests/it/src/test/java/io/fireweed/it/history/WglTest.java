@@ -7,9 +7,12 @@ import io.fireweed.it.history.History.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The checker itself, beside one that tries every order.
+@Tag("server")
+@Tag("gate")
 class WglTest {
   private static Wgl.Result check(List<Op> ops) {
     return Wgl.check(ops, Long.MAX_VALUE);

@@ -16,10 +16,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Every single-bit flip of a small snapshot: none may be called good.
+@Tag("formats")
+@Tag("gate")
+@Isolated
 class BitFlipTest {
   private static final String PLACE = "offset \\d+|page.?\\d+|sha256 stored|expected sha256";
 

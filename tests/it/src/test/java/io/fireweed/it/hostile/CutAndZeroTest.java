@@ -10,10 +10,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Snapshots cut off, continued, or with sectors lost: all noticed, by every verb.
+@Tag("formats")
+@Tag("gate")
+@Isolated
 class CutAndZeroTest {
   private static final List<Function<Patient, Said>> VERBS =
       List.of(Patient::status, Patient::verify, Patient::restore, Patient::restoreThree);

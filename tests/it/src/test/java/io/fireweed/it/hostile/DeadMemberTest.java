@@ -16,15 +16,20 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Damaged data directories given to salvage: classified, never a crash or a hang, and never called
 /// whole when they are not.
+@Tag("formats")
+@Tag("gate")
 @Timeout(120)
+@Isolated
 class DeadMemberTest {
   /// The fourth record: an entry of 110 bytes at 80.
   private static final int ENTRY = 80;

@@ -9,11 +9,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Flipped bits under a digest that was computed anew, as a hostile author would: no verb crashes,
 /// hangs or takes much memory; it refuses, or the content is well-formed.
+@Tag("formats")
+@Tag("gate")
+@Isolated
 class HostileFlipTest {
   private static final Map<String, Function<Patient, Said>> VERBS = new LinkedHashMap<>();
 

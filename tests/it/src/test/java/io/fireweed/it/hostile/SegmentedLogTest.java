@@ -16,13 +16,18 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Damages of a log that runs over eleven segments, with and without the db that belongs to it.
+@Tag("formats")
+@Tag("gate")
 @Timeout(120)
+@Isolated
 class SegmentedLogTest {
   private static final long CLUSTER = 1;
 

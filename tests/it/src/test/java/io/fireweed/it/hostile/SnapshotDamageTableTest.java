@@ -8,12 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every damage of the tables, under a right digest, shown to every verb that takes a snapshot.
+@Tag("formats")
+@Tag("gate")
+@Isolated
 class SnapshotDamageTableTest {
   private static final int DAMAGED = 3;
 

@@ -17,12 +17,17 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What is no snapshot at all, given where a snapshot is expected.
+@Tag("formats")
+@Tag("gate")
 @Timeout(120)
+@Isolated
 class SpecialFileTest {
   @TempDir(factory = MemoryFolder.class)
   Path folder;

@@ -1,5 +1,6 @@
 package io.fireweed.it.hostile;
 
+import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -9,11 +10,11 @@ final class Thoroughness {
 
   private static final long GATE_SEED = 20261120;
 
-  /// The same at every gate, fresh in a slow run. Printed by every test that draws, and given back
+  /// Fresh in a soak, and else always the same. Printed by every test that draws, and given back
   /// with `-Dseed=N`.
   private static final long SEED =
       Long.getLong(
-          "seed", TestTier.isSlow() ? new SplittableRandom().nextLong(1L << 40) : GATE_SEED);
+          "seed", TestTier.isSoak() ? new SplittableRandom().nextLong(1L << 40) : GATE_SEED);
 
   private Thoroughness() {}
 
@@ -24,7 +25,7 @@ final class Thoroughness {
 
   /// {@return how to repeat the draw, for failure messages}
   static String repeat(Class<?> test) {
-    return "repeat: ./dev test it " + test.getSimpleName() + " -Dseed=" + SEED;
+    return "repeat: " + SeededRandom.repeatCommand(test, SEED);
   }
 
   /// Prints a figure for the track record.

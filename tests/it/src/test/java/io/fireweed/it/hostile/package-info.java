@@ -8,8 +8,10 @@
 /// time and memory, nothing left behind, inputs unchanged. Only content that is well-formed in
 /// every way its bytes can show may be called good.
 ///
-/// With `-Dslow=true` (`./dev check --slow`) samples become every case there is, but for
-/// [HostileFlipTest], which needs `-Dtimes=16` for that.
+/// The memory is that of all threads, so each class runs alone.
+///
+/// In the soak, samples become every case there is, but for [HostileFlipTest], which needs
+/// `-Dtimes=16` for that.
 @NullMarked
 package io.fireweed.it.hostile;
 

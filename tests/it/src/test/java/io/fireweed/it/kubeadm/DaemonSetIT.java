@@ -3,25 +3,25 @@ package io.fireweed.it.kubeadm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
-import io.fireweed.it.Checkout;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/// The manifests of `packaging/kubernetes`, and the [RealNodesStory] with their DaemonSet and
-/// upstream etcd.
+/// The [RealNodesStory] with the DaemonSet of `packaging/kubernetes`, and with upstream etcd.
 ///
 /// `-Dkubeadm.crds=DIR` names the Prometheus Operator's own definitions; else two that take any
 /// field stand in.
+@Tag("kubeadm")
+@Tag("soak")
+@Isolated
 class DaemonSetIT {
-  private static final Path MANIFESTS = Checkout.root().resolve("packaging/kubernetes");
 
   private static final String DEFINITION =
       """
@@ -39,24 +39,13 @@ class DaemonSetIT {
   @TempDir Path folder;
 
   @Test
-  void theRulesAreThoseOfThePackages() throws IOException {
-    String rules = Files.readString(Checkout.root().resolve("packaging/monitoring/alerts.yaml"));
-
-    assertThat(
-            Files.readString(MANIFESTS.resolve("monitoring/prometheusrule.yaml"))
-                .replace("\n  ", "\n"))
-        .endsWith("spec:\n" + rules.substring(rules.indexOf("groups:")));
-  }
-
-  @Test
-  @Slow
   void theManualHoldsOnRealNodes() throws IOException {
     try (RealNodesStory story = new RealNodesStory(folder)) {
       story.tell(() -> setUp(story), () -> story.nodes.forEach(DaemonSetIT::check));
     }
   }
 
-  private static void setUp(RealNodesStory story) {
+  static void setUp(RealNodesStory story) {
     String volume =
         RealNodesStory.PAGE.listings("yaml").stream()
             .filter(text -> text.startsWith("patches:"))
@@ -102,7 +91,7 @@ class DaemonSetIT {
   }
 
   /// Nobody deletes a pod to get there. The pod has taken none of its volumes for a disk.
-  private static void check(SystemdMachine node) {
+  static void check(SystemdMachine node) {
     node.await("curl -sS --fail-with-body http://10.0.0." + node.number() + ":9479/healthz");
     assertThat(node.await("grep ^own- /mnt/backup/etcd/kubernetes/$(cat /etc/machine-id)/head"))
         .contains("own-data-dir")

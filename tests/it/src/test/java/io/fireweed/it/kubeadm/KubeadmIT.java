@@ -8,7 +8,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.Page;
@@ -32,16 +31,20 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// What the [RealNodesStory] would do too slowly, with a stand-in kubelet that records every start
 /// and end. One control plane goes through every disaster in turn, and after each it has every
 /// object with its UID, its Secrets, and its tokens.
 ///
 /// `-Dkubeadm.only=PATTERN` chooses disasters by name, and `-Dnode.members=KIND` the etcd.
-@Slow
+@Tag("kubeadm")
+@Tag("soak")
+@Isolated
 class KubeadmIT {
   private static final Page PAGE = Page.of("docs/kubernetes.md");
   private static final String KIT = " --identity recovery-kit.txt";
@@ -61,8 +64,12 @@ class KubeadmIT {
     void happen() throws Exception;
   }
 
+  static List<Kind> kinds() {
+    return List.of(Kind.GO_FROM_3_5, Kind.OURS);
+  }
+
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_5", "OURS"})
+  @MethodSource("kinds")
   void everyDisasterEndsWithWhatWasThere(Kind kind, @TempDir Path folder) throws Exception {
     assumeTrue(
         System.getProperty("node.members", kind.name()).equals(kind.name()),

@@ -140,7 +140,7 @@ final class RealNodesStory implements AutoCloseable {
 
   /// `doctor` runs on the machine, and warns unless the agent has saved the very files that it
   /// sees.
-  private void requireReady() {
+  void requireReady() {
     shop.requireReachableFromNewPod();
     log("the workloads answer");
     String doctor =
@@ -265,7 +265,10 @@ final class RealNodesStory implements AutoCloseable {
     String restart = "systemctl restart kubelet";
     for (String said : SystemdMachine.runOnAll(nodes, log(steps("Recover").getFirst().command()))) {
       // The API servers take new leases all the time, and the last ticks do not know their lengths.
-      assertThat(log(said)).contains(restart).doesNotContainPattern("warning: (?!.*leases)");
+      // A member that the kubelet keeps starting may end in the middle of a handshake.
+      assertThat(log(said))
+          .contains(restart)
+          .doesNotContainPattern("warning: (?!.*(leases|runs, but cannot be compared))");
     }
     SystemdMachine.runOnAll(nodes, restart);
   }

@@ -2,16 +2,18 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
+import io.fireweed.fixtures.ControlPlane.Option;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
-import io.fireweed.it.kubernetes.ControlPlane.Option;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the other tests rely on: without working controllers, nothing would test a put-back.
-@Slow
+@Tag("undo")
+@Tag("release")
 class ControlPlaneIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -4,8 +4,8 @@ import static io.fireweed.fixtures.ApiServerKey.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ApiServerKey;
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.undo.Desk;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
@@ -17,11 +17,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real API server encrypts Secrets, and judges what Fireweed has said about their keys.
-@Slow
+@Tag("undo")
+@Tag("release")
 class EncryptedSecretsIT {
   @TempDir Path folder;
 

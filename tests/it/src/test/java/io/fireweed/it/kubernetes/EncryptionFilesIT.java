@@ -2,8 +2,8 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.EncryptionFileCase;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.undo.Desk;
 import io.fireweed.kubernetes.key.ObjectKey;
@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real API server confirms the verdicts that `EncryptionKeysTest` expects of Fireweed.
-@Slow
+@Tag("undo")
+@Tag("release")
 class EncryptionFilesIT {
   @TempDir Path folder;
 

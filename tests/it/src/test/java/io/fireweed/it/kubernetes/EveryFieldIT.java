@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ControlPlane;
+import io.fireweed.fixtures.ControlPlane.Option;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
-import io.fireweed.it.kubernetes.ControlPlane.Option;
 import io.fireweed.it.kubernetes.FilledMessages.Scalars;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.value.JsonText;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// [FilledMessages] go straight into etcd. The API server is asked for each as protobuf and as
 /// JSON, and our reading of the first has to be the second. What this finds is mended in
 /// `json-forms.txt`.
-@Slow
+@Tag("undo")
+@Tag("release")
 class EveryFieldIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int DEEPEST = 12;

@@ -2,8 +2,8 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.Page;
@@ -23,12 +23,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real API servers judge what `fireweed export` prints. Only the commands of the guide are typed,
 /// and those that they print.
-@Slow
+@Tag("undo")
+@Tag("release")
 class ExportIT {
   private static final Page PAGE = Page.of("docs/restore/manifests.md");
   private static final Path FILES = Checkout.root().resolve("tests/it/src/test/resources/export");

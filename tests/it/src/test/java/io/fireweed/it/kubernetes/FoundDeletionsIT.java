@@ -3,10 +3,10 @@ package io.fireweed.it.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `fireweed changes` makes of the deletions of a real control plane that an agent backs up.
-@Slow
+@Tag("undo")
+@Tag("release")
 class FoundDeletionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.backup.RunningAgent;
@@ -17,11 +17,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The API server writes a key before each compaction, so it cannot compact during NOSPACE.
-@Slow
+@Tag("undo")
+@Tag("release")
 class FullDbIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String FULL = "database space exceeded";
@@ -33,7 +35,7 @@ class FullDbIT {
     try (ControlPlane plane =
         ControlPlane.start(
             folder,
-            EtcdPrograms.find("3.6").orElseGet(() -> EtcdPrograms.assume("3.5")),
+            EtcdPrograms.assumeFrom("3.5"),
             List.of("--quota-backend-bytes=12000000"),
             List.of("--etcd-compaction-interval=3s"))) {
       RealEtcd etcd = plane.etcd();

@@ -2,8 +2,8 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.undo.Desk;
 import java.io.IOException;
@@ -16,12 +16,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `fireweed changes` makes of kubectl and Helm, on a real control plane that an agent backs
 /// up. The records of one release are encrypted, and those of the other can be read.
-@Slow
+@Tag("undo")
+@Tag("release")
 class ListedChangesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Map<String, String> READABLE = Map.of("HELM_DRIVER", "configmap");

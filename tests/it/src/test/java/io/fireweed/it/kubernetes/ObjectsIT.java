@@ -10,9 +10,9 @@ import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.ControlPlane;
+import io.fireweed.fixtures.ControlPlane.Option;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
-import io.fireweed.it.kubernetes.ControlPlane.Option;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `fireweed ls` and `get` show what `kubectl get` shows, for objects that were created as users
 /// create them.
-@Slow
+@Tag("undo")
+@Tag("release")
 class ObjectsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofMinutes(3);

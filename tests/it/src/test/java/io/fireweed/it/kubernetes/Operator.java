@@ -1,6 +1,7 @@
 package io.fireweed.it.kubernetes;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.undo.Desk;
 import java.io.IOException;

@@ -2,18 +2,20 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.undo.Desk;
 import io.fireweed.kubernetes.key.ObjectKey;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// API servers that store their objects otherwise than kubeadm's does.
-@Slow
+@Tag("undo")
+@Tag("release")
 class OtherStorageIT {
   @TempDir Path folder;
 

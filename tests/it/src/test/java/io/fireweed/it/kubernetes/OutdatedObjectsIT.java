@@ -2,8 +2,8 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
 import io.fireweed.it.undo.Desk;
@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Objects that a real control plane can no longer read, or would delete again at once.
-@Slow
+@Tag("undo")
+@Tag("release")
 class OutdatedObjectsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String CRD = "crd/widgets.example.com";

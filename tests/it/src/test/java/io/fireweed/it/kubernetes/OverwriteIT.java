@@ -2,20 +2,22 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.undo.Desk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The preview and the reversal of `put-back --overwrite`, with a real API server that encrypts
 /// Secrets. The controllers are stopped while Fireweed writes, so that no write races with theirs.
-@Slow
+@Tag("undo")
+@Tag("release")
 class OverwriteIT {
   private static final String UNDO = "to take it back:";
   private static final String OLD_PASSWORD = "aHVudGVyMg==";

@@ -2,20 +2,22 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.host.Retry;
 import io.fireweed.it.undo.Desk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the preview warns of, and a call that is killed between its stages.
-@Slow
+@Tag("undo")
+@Tag("release")
 class PutBackHazardsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String STORAGE = "accessModes: [ReadWriteOnce], storageClassName: ''";

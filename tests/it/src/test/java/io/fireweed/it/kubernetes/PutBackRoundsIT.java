@@ -2,9 +2,10 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.it.served.Ask;
@@ -22,15 +23,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Four accidents, again and again, with the controllers running.
 ///
-/// Each lap has two of each, so ten laps are twenty rounds. The objects stay from lap to lap, so
-/// the garbage collector has seen each owner die before.
-@Slow
+/// Each lap has two of each, so the ten laps of the soak are twenty rounds. The objects stay from
+/// lap to lap, so the garbage collector has seen each owner die before.
+@Tag("undo")
+@Tag("release")
 class PutBackRoundsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -54,7 +57,7 @@ class PutBackRoundsIT {
       assertThat(objects.stream().filter(line -> line.startsWith("large-a ")))
           .hasSizeGreaterThanOrEqualTo(2_000);
       Map<String, Long> bystanders = bystanders(desk);
-      for (int lap = 1; lap <= Integer.getInteger("laps", 10); lap++) {
+      for (int lap = 1; lap <= TestTier.rounds(1, 10); lap++) {
         String point = desk.save();
         COPIES.forEach(copy -> destroy(plane, copy));
         // Each look lists all keys.

@@ -2,8 +2,8 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Retry;
@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Pods are bound to a node that has no kubelet, so a deleted pod terminates until the test ends
 /// it.
-@Slow
+@Tag("undo")
+@Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PutBackWorkloadsIT {
   /// Less than the five minutes after which a controller stops waiting for a pod that it asked for.

@@ -1,17 +1,19 @@
 package io.fireweed.it.kubernetes;
 
-import static io.fireweed.it.kubernetes.ControlPlane.Option.ENCRYPTED_SECRETS;
+import static io.fireweed.fixtures.ControlPlane.Option.ENCRYPTED_SECRETS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.it.serve.Serving;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real API server on the socket of `fireweed serve --scratch`.
-@Slow
+@Tag("undo")
+@Tag("release")
 class ScratchCopyIT {
   @TempDir Path folder;
 

@@ -2,10 +2,10 @@ package io.fireweed.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.undo.Desk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,15 +23,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// `fireweed undo` with a real API server, controller manager, `kubectl` and Helm. Each test has
 /// namespaces of its own in one control plane, whose Secrets are encrypted.
-@Slow
-@Execution(ExecutionMode.SAME_THREAD)
+@Tag("undo")
+@Tag("release")
 class UndoIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String CONFIRM = " --confirm --settle 500ms";

@@ -2,8 +2,6 @@ package io.fireweed.it.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.launcher.Shell.Outcome;
 import io.fireweed.it.launcher.Shell.Started;
@@ -15,10 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Launchers of a checkout: the first call builds, later ones do not, newer sources build again.
+@Tag("packages")
+@Tag("gate")
 class CheckoutLauncherIT {
   private static final Set<String> LEFT_OUT = Set.of("target", ".git", ".fireweed", "node_modules");
   private static final String VERSION = "etcdutl version: 3.7.5\nAPI version: 3.7\n";
@@ -50,9 +51,9 @@ class CheckoutLauncherIT {
     assertThat(outcome.exit()).isZero();
   }
 
-  /// With `-Dslow=true` the builds that follow, too: each takes some twenty seconds.
+  /// Each of the later builds takes some twenty seconds.
   @Test
-  @Slow
+  @Tag("release")
   void firstCallBuildsOnceAndNewerSourcesBuildAgain() throws IOException {
     Path root = folder.resolve("a checkout");
     copy(Checkout.root(), root);
@@ -76,9 +77,7 @@ class CheckoutLauncherIT {
     assertThat(real).doesNotExist();
 
     assertThat(shell.run(etcdutl, "version")).isEqualTo(new Outcome(0, VERSION, ""));
-    if (TestTier.isSlow()) {
-      newerSourcesBuildAgain(root, etcdutl, shell);
-    }
+    newerSourcesBuildAgain(root, etcdutl, shell);
   }
 
   private static void newerSourcesBuildAgain(Path root, String etcdutl, Shell shell)

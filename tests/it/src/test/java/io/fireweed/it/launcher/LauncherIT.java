@@ -2,7 +2,6 @@ package io.fireweed.it.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.launcher.Shell.Outcome;
 import io.fireweed.it.launcher.Shell.Started;
 import java.io.IOException;
@@ -13,10 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Launchers of an installation: the JDK they find, the archive they use, what they print.
+@Tag("packages")
+@Tag("gate")
 class LauncherIT {
   @TempDir Path folder;
   private Release release;
@@ -93,7 +95,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void archiveMadeBesideTheFirstRunServesTheNext() throws Exception {
     release.awaitArchive();
     Path log = folder.resolve("loaded.txt");
@@ -108,7 +110,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void replacedJarIsSeenUnderAnOldArchive() throws Exception {
     Path old = release.awaitArchive();
     assertCleanRun(version(), "one version\n");
@@ -123,7 +125,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void damagedArchiveIsPassedOver() throws Exception {
     Path archive = release.awaitArchive();
     byte[] good = Files.readAllBytes(archive);
@@ -146,7 +148,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void archiveFolderThatCannotBeWrittenDoesNotMatter() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "not a folder");
     for (String cache : List.of(file.toString(), file + "/below", "/proc/none", "/dev/null")) {
@@ -164,7 +166,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void firstCallsAtTheSameTimeAllSucceed() throws Exception {
     List<Started> started = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -180,7 +182,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aPipeEndsWhileTheArchiveIsStillBeingMade() throws Exception {
     // The training begins by unpacking its sample.
     Path gzip = Files.createDirectory(folder.resolve("tools")).resolve("gzip");
@@ -270,7 +272,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void bytesOfUtf8PassThroughInAnyLocale() {
     for (String locale : List.of("C", "POSIX", "C.UTF-8")) {
       assertCleanRun(
@@ -283,7 +285,7 @@ class LauncherIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void signalReachesTheProgram() throws Exception {
     Started started = release.shell().start(release.launcher("fireweed"), "sleep");
     for (int tries = 0; tries < 300 && Files.size(started.out()) == 0; tries++) {

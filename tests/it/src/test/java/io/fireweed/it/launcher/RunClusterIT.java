@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,12 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `./dev run`: a cluster to play with, which survives a kill, goes on with its data, and ends with
 /// the script.
-@Slow
+@Tag("packages")
+@Tag("release")
 class RunClusterIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Pattern KILL = Pattern.compile("kill -9 (\\d+) ");

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /// `-Dmachines.load=DIR` starts from such disks. With `-Dmachines.keep=DIR` the machines live in
 /// that folder and go on running for the next test, until `MACHINES=DIR .ci/machines down`.
 public final class MachineRoom implements AutoCloseable {
+  /// For `@ResourceLock`: two cores bear one cluster of Kubernetes nodes beside the other tests.
+  public static final String KUBERNETES = "Kubernetes nodes";
+
   static final Duration PATIENCE = Duration.ofMinutes(15);
 
   private static final Optional<Path> KEPT =

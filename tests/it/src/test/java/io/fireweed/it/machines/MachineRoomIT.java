@@ -2,13 +2,14 @@ package io.fireweed.it.machines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What other tests rely on in these machines.
-@Slow
+@Tag("rollout")
+@Tag("release")
 class MachineRoomIT {
   @Test
   void aServiceServesAnotherMachineAndSurvivesAPowerCutButNotALostDisk(@TempDir Path folder) {

@@ -3,7 +3,6 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.cluster.Kind;
 import java.nio.file.Files;
@@ -11,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The guides to monitoring and pins, with `fireweed run` beside Debian's etcd.
-@Slow
+@Tag("manual")
+@Tag("release")
 class AgentPageIT {
   private static final Page WRITTEN =
       Page.ofAll("docs/backup/monitoring.md", "docs/backup/retention.md");
@@ -59,7 +60,7 @@ class AgentPageIT {
         2,
         listing("Prometheus")
             + "drill: {every: 10m, etcd: "
-            + Kind.GO_3_4.programs().etcd()
+            + Kind.GO.programs().etcd()
             + "}\npins: {deletes: 3}\nstandby: {dir: standby}\n",
         "--encrypt=false");
     Files.writeString(
@@ -100,10 +101,10 @@ class AgentPageIT {
   }
 
   private void start(int memberCount, String settings, String encryption) throws Exception {
-    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.install(Kind.GO, Kind.GO);
     operator.found(memberCount);
     operator.type("etcdctl put greeting hello");
-    operator.install(Kind.GO_3_4, Kind.OURS);
+    operator.install(Kind.GO, Kind.OURS);
     Files.writeString(
         folder.resolve("fireweed.yaml"),
         operator

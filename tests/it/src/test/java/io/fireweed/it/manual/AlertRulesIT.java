@@ -18,12 +18,15 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `promtool test rules` over two agents of one cluster, of which the first has some trouble.
 ///
 /// Series are in promtool's notation, with a sample a minute; `1x9` is ten ones.
+@Tag("manual")
+@Tag("gate")
 class AlertRulesIT {
   private static final String UP = "up{job=\"fireweed\",instance=\"m1\"}";
   private static final String STARTED = UP.replace("up", "process_start_time_seconds");

@@ -3,7 +3,6 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.OwnJvm;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.Page;
@@ -19,10 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The guides to backups, run beside Debian's etcd, with the machine's folders in the test's.
+@Tag("manual")
+@Tag("gate")
 class BackupPageIT {
   private static final Page WRITTEN =
       Page.ofAll(
@@ -39,7 +41,7 @@ class BackupPageIT {
   @BeforeEach
   void found() throws Exception {
     operator = new Operator(folder);
-    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.install(Kind.GO, Kind.GO);
     operator.found(1);
     put("hello");
     operator.type("export STATE_DIRECTORY=" + folder.resolve("state"));
@@ -75,12 +77,12 @@ class BackupPageIT {
     operator.follow(page, "Delete old backups");
     operator.type("rm -r $DATA; mv restored/m1 $DATA");
     operator.type("systemctl start etcd");
-    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.install(Kind.GO, Kind.GO);
     assertThat(operator.type("etcdctl get greeting")).contains("hello");
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatStatusCalledStoredOutlivesTheDeathOfEverything() throws Exception {
     start(listing("A disk"));
     long stored;
@@ -100,14 +102,14 @@ class BackupPageIT {
     operator.follow(page, "Restore from a repository");
     operator.type("mv restored/m1 $DATA");
     operator.type("systemctl start etcd");
-    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.install(Kind.GO, Kind.GO);
     assertThat(operator.type("etcdctl get --prefix /load/ --print-value-only").lines())
         .containsAll(written.headMap(stored, true).values())
         .hasSizeGreaterThanOrEqualTo(1000);
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theTimerGoesOnWhereTheAgentStopped() throws Exception {
     start(listing("A disk"));
     put("again");
@@ -118,7 +120,7 @@ class BackupPageIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aKitFromACheckoutSavesThroughRcloneWithItsOwnRuntime() throws Exception {
     operator.assumeInstalled("rclone");
     Files.writeString(
@@ -140,7 +142,7 @@ class BackupPageIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void s3TakesItsCredentialsFromTheFile() throws Exception {
     try (StoreServer s3 = StoreServer.s3Proxy(Files.createDirectory(folder.resolve("s3")))) {
       operator.type("export AWS_EC2_METADATA_DISABLED=true");
@@ -155,9 +157,9 @@ class BackupPageIT {
 
   /// By Go's tool, which starts faster.
   private void put(String greeting) throws Exception {
-    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.install(Kind.GO, Kind.GO);
     operator.type("etcdctl put greeting " + greeting);
-    operator.install(Kind.GO_3_4, Kind.OURS);
+    operator.install(Kind.GO, Kind.OURS);
   }
 
   private String listing(String heading) {

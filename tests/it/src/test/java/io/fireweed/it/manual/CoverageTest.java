@@ -6,11 +6,14 @@ import io.fireweed.it.Checkout;
 import io.fireweed.it.Page;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// No command of a page is without its test.
+@Tag("manual")
+@Tag("gate")
 class CoverageTest {
   private static final String TESTS = "tests/it/src/test/java/io/fireweed/it/manual/";
 

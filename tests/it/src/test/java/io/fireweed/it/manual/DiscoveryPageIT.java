@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.NameServer;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.OwnNames;
@@ -15,13 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands of `docs/server/discovery.md`.
-@Slow
+@Tag("manual")
+@Tag("release")
 class DiscoveryPageIT {
   private static final Page PAGE = Page.of("docs/server/discovery.md");
 
@@ -31,6 +32,7 @@ class DiscoveryPageIT {
   @ValueSource(strings = {"Another cluster (v3)", "A v2 service"})
   void membersMeetAtAService(String heading) throws Exception {
     try (Operator operator = new Operator(folder)) {
+      // Only older releases can be the service of the v2 protocol.
       operator.install(Kind.GO_3_4, Kind.OURS);
       operator.configure(9, "m9=http://10.0.0.9:2380", "ETCD_ENABLE_V2=true");
       operator.type(9, "systemctl start etcd");

@@ -2,7 +2,7 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.Page;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.fault.SmallDisk;
@@ -13,13 +13,15 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Brings about each emergency of the runbook, and follows it out again.
-@Slow
+@Tag("manual")
+@Tag("release")
 class EmergencyPageIT {
   static final Page PAGE =
       Page.ofAll(
@@ -46,8 +48,9 @@ class EmergencyPageIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OURS", "GO_3_5"})
-  void oneMemberIsReplacedAndReaddressed(Kind kind) throws Exception {
+  @ValueSource(strings = {"OURS", "GO_FROM_3_5"})
+  @ReleaseCases(2)
+  void oneMemberIsReplacedAndReaddressed(@Kind.Named Kind kind) throws Exception {
     found(kind);
     operator.machine(3).kill();
     operator.type(3, "echo garbage > $DATA/member/snap/db");
@@ -63,8 +66,9 @@ class EmergencyPageIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OURS", "GO_3_5"})
-  void quorumComesBackWithWhatTheBackupLacks(Kind kind) throws Exception {
+  @ValueSource(strings = {"OURS", "GO_FROM_3_5"})
+  @ReleaseCases(2)
+  void quorumComesBackWithWhatTheBackupLacks(@Kind.Named Kind kind) throws Exception {
     found(kind);
     operator.type("etcdctl --endpoints 10.0.0.1:2379 snapshot save backup.db");
     operator.type("etcdctl put after backup");
@@ -86,8 +90,9 @@ class EmergencyPageIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OURS", "GO_3_5"})
-  void writesWorkAgainAfterNospace(Kind kind) throws Exception {
+  @ValueSource(strings = {"OURS", "GO_FROM_3_5"})
+  @ReleaseCases(2)
+  void writesWorkAgainAfterNospace(@Kind.Named Kind kind) throws Exception {
     found(kind, "ETCD_QUOTA_BACKEND_BYTES=4000000");
     fillQuota("history");
     assertThat(follow("NOSPACE alarm")).contains("Disarmed").doesNotContain("alarm:NOSPACE");

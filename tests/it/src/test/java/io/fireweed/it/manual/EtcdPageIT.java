@@ -2,29 +2,30 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.Page;
 import io.fireweed.it.cluster.Kind;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the commands of `docs/server/operate.md` from the first to the last.
-@Slow
+@Tag("manual")
+@Tag("release")
 class EtcdPageIT {
   private static final Page PAGE = Page.of("docs/server/operate.md");
 
   static List<Arguments> programs() {
     return TestTier.cases(
-        List.of(Arguments.of(Kind.GO_3_5, Kind.OURS)),
+        List.of(Arguments.of(Kind.GO_FROM_3_5, Kind.OURS)),
         List.of(
             Arguments.of(Kind.OURS, Kind.OURS),
-            Arguments.of(Kind.OURS, Kind.GO_3_5),
-            Arguments.of(Kind.GO_3_5, Kind.GO_3_5)));
+            Arguments.of(Kind.OURS, Kind.GO_FROM_3_5),
+            Arguments.of(Kind.GO_FROM_3_5, Kind.GO_FROM_3_5)));
   }
 
   /// @param before runs the members until the page migrates them

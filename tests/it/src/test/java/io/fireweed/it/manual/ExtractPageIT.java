@@ -2,18 +2,19 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.RecordedRepository;
 import io.fireweed.it.serve.Serving;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The page of `extract` and `serve`.
-@Slow
+@Tag("manual")
+@Tag("release")
 class ExtractPageIT {
   private static final Page PAGE = Page.ofAll("docs/restore/export.md", "docs/restore/browse.md");
 

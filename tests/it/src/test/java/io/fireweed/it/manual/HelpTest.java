@@ -16,11 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The groups and examples in the help of `fireweed`.
+@Tag("manual")
+@Tag("gate")
 class HelpTest {
   private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
 

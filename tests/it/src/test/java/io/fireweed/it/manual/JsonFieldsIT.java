@@ -16,7 +16,6 @@ import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.Page;
@@ -33,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +40,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The fields that `docs/reference/exit-codes-and-json.md` lists for a verb are exactly those that
 /// it prints.
+@Tag("manual")
+@Tag("gate")
 class JsonFieldsIT {
   @TempDir static Path folder;
 
@@ -127,7 +129,7 @@ class JsonFieldsIT {
 
   /// The repository has an alarm, since its backups are old. The agent has all else, and its
   /// repository a plan that goes back in time.
-  @Slow
+  @Tag("release")
   @Test
   void statusPrintsItsFields() throws IOException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
@@ -165,11 +167,11 @@ class JsonFieldsIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aDrillPrintsItsFields() throws IOException {
     aVerbPrintsItsFields(
-        "drill", "~/backup.db --keep --work-dir ~ --etcd " + Kind.GO_3_5.programs().etcd());
+        "drill", "~/backup.db --keep --work-dir ~ --etcd " + Kind.GO_FROM_3_5.programs().etcd());
   }
 
   /// Adds paths such as `.members[].name` for the value at which the parser stands.

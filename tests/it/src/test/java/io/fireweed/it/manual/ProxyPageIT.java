@@ -2,15 +2,16 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of `docs/server/proxies.md`. Proxies run on the first machine, so the member is the
 /// second.
-@Slow
+@Tag("manual")
+@Tag("release")
 class ProxyPageIT {
   private static final Page PAGE = Page.of("docs/server/proxies.md");
 

@@ -2,14 +2,15 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Types the whole quick start into one shell.
-@Slow
+@Tag("manual")
+@Tag("release")
 class QuickStartIT {
   /// The page starts its agent and member in the background, so a failure must not leave them
   /// running.

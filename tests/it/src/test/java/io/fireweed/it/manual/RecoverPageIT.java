@@ -2,7 +2,6 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.cluster.Kind;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `member.start` and `member.stop` leave a file, which a thread turns into the operator's
 /// `systemctl`.
-@Slow
+@Tag("manual")
+@Tag("release")
 class RecoverPageIT {
   private static final String ALL_MEMBERS =
       "http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379";
@@ -244,7 +245,7 @@ class RecoverPageIT {
   }
 
   private void backUp() throws Exception {
-    backUp(Kind.GO_3_4);
+    backUp(Kind.GO);
   }
 
   /// The backup has the greeting "hello", the disks have "later".
@@ -324,6 +325,6 @@ class RecoverPageIT {
 
   private String etcdctl(int machine, String words) throws Exception {
     return operator.type(
-        machine, Kind.GO_3_4.programs().etcdctl() + " --endpoints http://$HOST:2379 " + words);
+        machine, Kind.GO.programs().etcdctl() + " --endpoints http://$HOST:2379 " + words);
   }
 }

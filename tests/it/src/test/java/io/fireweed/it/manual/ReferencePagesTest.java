@@ -20,10 +20,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The reference pages list exactly the commands, settings, alarms and exit codes of the code.
+@Tag("manual")
+@Tag("gate")
 class ReferencePagesTest {
   private static final String COMMANDS_HEAD =
       """

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.RecordedRepository;
 import java.nio.file.Files;
@@ -13,12 +12,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The pages of the tools, and the README.
+@Tag("manual")
+@Tag("gate")
 class ToolPagesIT {
   private final Path folder;
   private final Operator operator;
@@ -52,7 +54,7 @@ class ToolPagesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void fireweedUsesARepository() throws Exception {
     Page page = Page.ofAll("docs/restore/browse.md", "docs/backup/retention.md");
     RecordedRepository.unpackIn(folder);
@@ -63,7 +65,7 @@ class ToolPagesIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void etcdutlWorksOnFiles() throws Exception {
     Page page = Page.of("docs/server/etcdutl.md");
     Samples.memberAndBackup(folder);
@@ -89,7 +91,7 @@ class ToolPagesIT {
     assertThat(folder.resolve("saved.db")).isNotEmptyFile();
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void drillsAreProven() throws Exception {
     Samples.memberAndBackup(folder);
@@ -98,7 +100,7 @@ class ToolPagesIT {
         .contains("PROVEN: ");
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void etcdctlSavesDefragmentsAndAdds() throws Exception {
     Page page = Page.of("docs/server/etcdctl.md");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
@@ -23,11 +22,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands and the listing of `docs/restore/web-page.md`, asked with `curl`.
-@Slow
+@Tag("undo")
+@Tag("release")
 class UiPageIT {
   private static final Pattern URL = Pattern.compile("the page is at (\\S+?/)(\\?token=\\w+)?\n");
 
@@ -167,9 +168,9 @@ class UiPageIT {
   }
 
   private void backUp(String settings) throws Exception {
-    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.install(Kind.GO, Kind.GO);
     operator.found(1);
-    operator.install(Kind.GO_3_4, Kind.OURS);
+    operator.install(Kind.GO, Kind.OURS);
     Files.writeString(
         folder.resolve("fireweed.yaml"),
         operator

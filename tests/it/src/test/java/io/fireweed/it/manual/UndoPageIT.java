@@ -2,22 +2,23 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.Page;
 import io.fireweed.it.backup.RunningAgent;
-import io.fireweed.it.kubernetes.ControlPlane;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The runbook after a deletion, and the page of `undo` and `put-back`.
-@Slow
+@Tag("undo")
+@Tag("release")
 class UndoPageIT {
   private static final Page PAGE = Page.of("docs/restore/undo.md");
   private static final String[] LISTING = {
@@ -71,7 +72,7 @@ class UndoPageIT {
 
   @Test
   void keysArePutBackAndAPlanIsReviewed() throws Exception {
-    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.5"), folder.resolve("etcd"));
+    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assumeFrom("3.5"), folder.resolve("etcd"));
         Operator operator = new Operator(folder)) {
       String backup = "fireweed backup -c " + configure(operator, etcd);
       operator.type("etcdctl put /shop/price 42 && etcdctl put /registry/configmaps/shop/a b");
@@ -88,7 +89,7 @@ class UndoPageIT {
 
   @Test
   void aChangeIsTakenBackAndALaterOneStays() throws Exception {
-    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.5"), folder.resolve("etcd"));
+    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assumeFrom("3.5"), folder.resolve("etcd"));
         Operator operator = new Operator(folder)) {
       String backup = "fireweed backup -c " + configure(operator, etcd);
       operator.type("etcdctl put /shop/price 42 && etcdctl put /bank/rate 1 && etcdctl compact 3");

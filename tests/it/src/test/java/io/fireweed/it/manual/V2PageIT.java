@@ -4,18 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.CrashedCluster;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The page about the keys of the v2 store.
-@Slow
+@Tag("manual")
+@Tag("release")
 class V2PageIT {
   private final Page page = Page.of("docs/reference/v2.md");
   private final Path folder;
@@ -48,7 +49,6 @@ class V2PageIT {
   }
 
   @Test
-  @Slow
   void theTreeIsReadWithTheFieldsThatAreListed() throws Exception {
     operator.assumeInstalled("jq");
     List<List<String>> fields = page.table("| JSON of |");
@@ -62,7 +62,6 @@ class V2PageIT {
   }
 
   @Test
-  @Slow
   void onlyEtcdutlTakesV3KeysUnasked() throws Exception {
     operator.follow(page, "The old backup command");
 

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.fireweed.history.LsVerb;
 import io.fireweed.fixtures.OwnJvm;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The new command that the page for contributors shows compiles, and does what it says.
-@Slow
+@Tag("manual")
+@Tag("release")
 class WorkedExampleTest {
   private static final String HEAD =
       """

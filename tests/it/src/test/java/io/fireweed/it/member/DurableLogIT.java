@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -43,12 +43,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A directory goes from a restore to our log, to etcd, and back; the durable mark goes with it.
-@Slow
+@Tag("server")
+@Tag("release")
 class DurableLogIT {
   private static final int PUTS = 40;
 
@@ -57,7 +58,7 @@ class DurableLogIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void etcdServesWhatOurLogAddedAndWeGoOnBehindAKilledEtcd(String version) throws Exception {
     EtcdRelease release = EtcdRelease.find(version).orElseThrow();
     EtcdPrograms programs = EtcdPrograms.assume(version);

@@ -11,7 +11,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Subject;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -26,12 +25,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The member as a process: ready, used by Go's `etcdctl`, ended by signals, started again.
+@Tag("server")
+@Tag("gate")
 class MemberProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -41,7 +43,7 @@ class MemberProcessIT {
 
   @ParameterizedTest
   @CsvSource({"TERM, 143, terminated", "INT, 130, interrupt"})
-  @Slow
+  @Tag("release")
   void aSignalEndsItInGoodOrderWithTheSignalsOwnStatus(String signal, int status, String words)
       throws Exception {
     try (LoggedProcess etcd = member(Map.of())) {
@@ -60,7 +62,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void sigintEndsWhatAScriptHasStartedInTheBackground() throws Exception {
     try (LoggedProcess etcd = EtcdCommands.inBackground(folder, flags())) {
       etcd.awaitLog(EtcdCommands.READY);
@@ -72,7 +74,7 @@ class MemberProcessIT {
 
   /// Operators tell by the words which of the two ports somebody cannot reach, and who may look in.
   @Test
-  @Slow
+  @Tag("release")
   void theLogTellsOfRefusedPeersAndOfADirectoryOpenToOthers() throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -96,7 +98,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatCallsNeedIsLoadedBeforeTheFirstClientComes() throws Exception {
     try (LoggedProcess etcd =
         member(Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=classes::filecount=0"))) {
@@ -110,7 +112,7 @@ class MemberProcessIT {
 
   /// By flag, by variable and from inside; and where the first release put it.
   @Test
-  @Slow
+  @Tag("release")
   void aDirectoryWhoseNameIsNoUtf8IsFound() throws Exception {
     String[] flags =
         Stream.of(flags()).filter(f -> !f.startsWith("--data-dir")).toArray(String[]::new);
@@ -133,7 +135,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void logAndMetricsTellWhatOperatorsToolsLookFor() throws Exception {
     String line = "exec \"$@\" --quota-backend-bytes=-1 --bootstrap-defrag-threshold-megabytes=9";
     try (LoggedProcess etcd = EtcdCommands.byShell(folder, line, flags())) {
@@ -155,7 +157,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aHostWithoutANetworkCardCausesNoWarningOfALibrary() throws Exception {
     List<String> probe = List.of("sh", "-c", "unshare --net true");
     assumeTrue(ProgramRun.of(probe, Map.of(), LIMIT).exitCode() == 0, "needs a network namespace");
@@ -180,7 +182,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void etcdctlNamesTheReasonOfAFailure() throws Exception {
     String secure = plan.clientUrl().replace("http:", "https:");
     String line = "exec \"$@\" --auto-tls --listen-client-urls " + secure;
@@ -205,7 +207,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatWasAcknowledgedOutlivesAKill() throws Exception {
     try (LoggedProcess etcd = member(Map.of())) {
       etcd.awaitLog(EtcdCommands.READY);
@@ -220,7 +222,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void everyLineOfTheLogHasEtcdsKeysFirst() throws Exception {
     try (LoggedProcess etcd = member(Map.of("ETCD_VERIFY", "all"))) {
       etcd.awaitLog(EtcdCommands.READY);
@@ -233,7 +235,7 @@ class MemberProcessIT {
 
   /// Operators and etcd's own tests look for these.
   @Test
-  @Slow
+  @Tag("release")
   void theLogTellsHowItCameUpInEtcdsWords() throws Exception {
     for (String first : List.of("starting local member", "restarting local member")) {
       try (LoggedProcess etcd = member(Map.of())) {
@@ -253,7 +255,7 @@ class MemberProcessIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aPortThatIsTakenIsNamedAndEndsIt() throws Exception {
     URI client = URI.create(plan.clientUrl());
     try (ServerSocket taken =
@@ -269,7 +271,7 @@ class MemberProcessIT {
 
   /// The other end is Python's, so that one implementation does not confirm itself.
   @Test
-  @Slow
+  @Tag("release")
   void theServiceManagerIsToldWhenItIsReadyAndWhenItStops() throws Exception {
     Path python = Path.of("/usr/bin/python3");
     assumeTrue(Files.isExecutable(python), "python3 is not installed");
@@ -307,7 +309,7 @@ class MemberProcessIT {
 
   /// What etcd's own end-to-end tests pass: both forms of a value, repeated flags, odd names.
   @Test
-  @Slow
+  @Tag("release")
   void theFlagsOfEtcdsOwnTestsAreTaken() throws Exception {
     try (LoggedProcess etcd =
         EtcdCommands.ours(

@@ -3,28 +3,29 @@ package io.fireweed.it.moved;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.moved.Contents.Shell;
 import io.fireweed.it.served.Subject;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// One member is left of three: `--force-new-cluster` goes on with it, in our member and then again
 /// in etcd.
-@Slow
+@Tag("server")
+@Tag("release")
 class LastSurvivorIT {
   private static final Optional<String> NOBODY = Optional.empty();
 
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void theSurvivorGoesOnAlone(String release) {
     EtcdPrograms etcd = EtcdPrograms.assume(release);
     EtcdPrograms ours = Subject.OURS.programs();

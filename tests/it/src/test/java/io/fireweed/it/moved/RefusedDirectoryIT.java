@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.moved.Contents.Shell;
 import io.fireweed.it.served.Subject;
@@ -16,11 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Directories of etcd that lost something: our member does not start on them, says what helps, and
 /// changes nothing.
+@Tag("server")
+@Tag("gate")
 class RefusedDirectoryIT {
   @TempDir Path temporary;
 
@@ -33,7 +35,7 @@ class RefusedDirectoryIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDbAheadOfItsLogIsRefused() throws IOException {
     EtcdPrograms etcd = EtcdPrograms.assume("3.5");
     Path directory = directoryOfEtcd();
@@ -51,7 +53,7 @@ class RefusedDirectoryIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLogOfAnotherMemberIsRefused() throws IOException {
     Path directory = directoryOfEtcd();
     EtcdPrograms etcd = EtcdPrograms.assume("3.5");

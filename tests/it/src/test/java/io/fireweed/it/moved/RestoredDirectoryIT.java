@@ -3,9 +3,9 @@ package io.fireweed.it.moved;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.host.Progress;
@@ -20,20 +20,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Our member starts where a restore ended, whoever restored.
-@Slow
+@Tag("server")
+@Tag("release")
 class RestoredDirectoryIT {
   private static final Optional<String> NOBODY = Optional.empty();
 
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void aDirectoryThatEtcdRestoredServes(String release) {
     EtcdPrograms etcd = EtcdPrograms.assume(release);
     Path snapshot = temporary.resolve("snapshot.db");

@@ -13,11 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A directory of etcd goes to our member and back, with everything in it.
+@Tag("server")
+@Tag("gate")
 class ThereAndBackIT {
   private static final String SMALL = "--quota-backend-bytes=400000";
   private static final String CHEAP = "--bcrypt-cost=4";
@@ -27,7 +30,7 @@ class ThereAndBackIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
   @GateCases(2)
   void keysLeasesUsersAndAlarmsStay(String release) {
     EtcdPrograms etcd = EtcdPrograms.assume(release);

@@ -3,8 +3,8 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.OwnJvm;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
@@ -37,12 +37,12 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,9 +52,8 @@ import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 
 /// The basic scenarios again, on machines with a network namespace and a disk image each.
-///
-/// The kinds of member share the scenarios among them, by a new draw in each run. With
-/// `-Dnode.members=KIND` that kind plays all of them, and with `-Dtimes=3` each kind does.
+@Tag("operation")
+@Tag("soak")
 class MachinesIT {
   private static final List<Class<?>> ALL =
       List.of(
@@ -72,25 +71,13 @@ class MachinesIT {
           OutdatedEvidenceIT.class,
           DyingIT.class);
 
-  private static final List<Kind> KINDS = List.of(Kind.GO_3_4, Kind.GO_3_5, Kind.OURS);
-  private static final int DRAW = new Random().nextInt(KINDS.size());
-
   @TestFactory
-  @Slow
   @Timeout(value = 4, unit = TimeUnit.HOURS)
-  Stream<DynamicTest> thePromiseHoldsForEtcd34(@TempDir Path folder) throws Exception {
-    return play(Kind.GO_3_4, folder);
+  Stream<DynamicTest> thePromiseHoldsForUpstreamEtcd(@TempDir Path folder) throws Exception {
+    return play(Kind.GO, folder);
   }
 
   @TestFactory
-  @Slow
-  @Timeout(value = 4, unit = TimeUnit.HOURS)
-  Stream<DynamicTest> thePromiseHoldsForEtcd35(@TempDir Path folder) throws Exception {
-    return play(Kind.GO_3_5, folder);
-  }
-
-  @TestFactory
-  @Slow
   @Timeout(value = 4, unit = TimeUnit.HOURS)
   Stream<DynamicTest> thePromiseHoldsForOurMembers(@TempDir Path folder) throws Exception {
     return play(Kind.OURS, folder);
@@ -98,18 +85,12 @@ class MachinesIT {
 
   /// {@return a test for each scenario, which passes, fails or is skipped as the scenario was}
   private static Stream<DynamicTest> play(Kind kind, Path folder) throws Exception {
-    Assumptions.assumeTrue(
-        System.getProperty("node.members", kind.name()).equals(kind.name()),
-        "other members were asked for");
     kind.programs();
     Assumptions.assumeTrue(
         Site.succeeds(
             "unshare --net sh -ec 'ip link add b0 type bridge; ip link add type veth; nsenter --version; nft add table f'"),
         "no network namespaces with nftables here");
     LoopDisk.assume(LoopDisk.Kind.EXT4, folder.resolve("tried")).close();
-    boolean isChosen =
-        System.getProperty("node.members") != null || System.getProperty("node.only") != null;
-    int step = isChosen ? 1 : TestTier.step(KINDS.size(), KINDS.size());
     List<String> command = new ArrayList<>(List.of("unshare", "--net"));
     command.addAll(OwnJvm.command());
     System.getProperties().stringPropertyNames().stream()
@@ -121,15 +102,15 @@ class MachinesIT {
             "-Xmx1g",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-Dslow=true",
+            "-Dtier=" + TestTier.current().tag(),
+            "-Detcd=" + String.join(",", EtcdPrograms.releases()),
+            "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=3",
             "-Dnode.form=MACHINES",
             "-Dnode.members=" + kind,
             "-cp",
             OwnJvm.classPath(),
             MachinesIT.class.getName(),
-            outcomes.toString(),
-            Integer.toString(step),
-            Integer.toString(DRAW + KINDS.indexOf(kind))));
+            outcomes.toString()));
     assertThat(Call.process(command, Map.of()).run(System.out)).as("the exit code").isZero();
     List<Path> files = new LocalDisk().list(outcomes);
     assertThat(files).as("the scenarios that were played").isNotEmpty();
@@ -147,29 +128,24 @@ class MachinesIT {
 
   /// Plays in a new network namespace.
   ///
-  /// @param args a folder for the outcomes, the distance between two scenarios that are played, and
-  ///   its offset
-  static void main(String[] args) {
+  /// @param args a folder for the outcomes
+  static void main(String[] args) throws IOException {
     Host.makeBridge();
     Pattern wanted = Pattern.compile(System.getProperty("node.only", ""));
-    int step = Integer.parseInt(args[1]);
-    int place = Integer.parseInt(args[2]);
     LauncherDiscoveryRequestBuilder scenarios = LauncherDiscoveryRequestBuilder.request();
     for (Class<?> group : ALL) {
       Method[] methods = group.getDeclaredMethods();
       Arrays.sort(methods, Comparator.comparing(Method::getName));
       for (Method method : methods) {
         if (AnnotationSupport.isAnnotated(method, Testable.class)
-            && wanted.matcher(method.getName()).lookingAt()
-            && place++ % step == 0) {
+            && wanted.matcher(method.getName()).lookingAt()) {
           scenarios.selectors(DiscoverySelectors.selectMethod(group, method));
         }
       }
     }
     SideBySide.run(
         scenarios,
-        Integer.getInteger("node.jobs", 3),
-        report -> report.outcomes().forEach(outcome -> keep(outcome, Path.of(args[0]))));
+        (report, _) -> report.outcomes().forEach(outcome -> keep(outcome, Path.of(args[0]))));
     System.exit(0);
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
@@ -24,10 +23,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The units of the backup, and the kit that installs them.
+@Tag("packages")
+@Tag("gate")
 class BackupUnitsIT {
   private static final Unit SERVICE = Unit.shipped("fireweed-backup.service");
   private static final Unit TIMER = Unit.shipped("fireweed-backup.timer");
@@ -164,7 +166,7 @@ class BackupUnitsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theServiceBacksUpByItsOwnCommandLine() throws IOException {
     run("mkdir -p machine/usr/local/bin machine/etc/fireweed");
     run(

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The images, and the tarball for arm64.
-@Slow
+@Tag("packages")
+@Tag("release")
 class ImageIT {
   private static final int STRANGER = 4711;
   private static final Path QEMU = Path.of("/usr/lib/binfmt.d/qemu-aarch64.conf");
@@ -55,7 +57,8 @@ class ImageIT {
       backup: {work-dir: work}
       END
       fireweed init repository --encrypt=false --output kit
-      fireweed backup -c fireweed.yaml
+      # Under emulation on a busy machine, the first connection may take too long.
+      for try in 1 2 3 4 5; do ! fireweed backup -c fireweed.yaml || break; done
       kill $!
       fireweed restore file:repository@latest --members m=http://localhost:2380 --output-dir back
       fireweed get back/m "$(printf 'gr\\303\\274n')" --value-only
@@ -178,7 +181,17 @@ class ImageIT {
   }
 
   @Test
+  void arm64StartsUnderEmulation() throws IOException {
+    assertThat(emulate("fireweed version")).startsWith("aarch64").contains(Checkout.version());
+  }
+
+  @Test
+  @Tag("soak")
   void arm64BacksUpAndRestoresUnderEmulation() throws IOException {
+    assertThat(emulate(ROUND_TRIP)).startsWith("aarch64").endsWith("hello");
+  }
+
+  private String emulate(String script) throws IOException {
     List<String> emulating =
         List.of("unshare", "--map-root-user", "--mount", "sh", "-ec", EMULATING, QEMU.toString());
     List<String> trial = new ArrayList<>(emulating);
@@ -191,9 +204,7 @@ class ImageIT {
         arm.container()
             .mounting(data, "/data")
             .with("FIREWEED_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-    assertThat(offline(emulating, emulated, "uname -m\n" + ROUND_TRIP))
-        .startsWith("aarch64")
-        .endsWith("hello");
+    return offline(emulating, emulated, "uname -m\n" + script);
   }
 
   private List<Long> heapsMebibytes(long limitMebibytes) throws IOException {

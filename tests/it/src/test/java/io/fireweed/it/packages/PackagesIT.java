@@ -3,7 +3,7 @@ package io.fireweed.it.packages;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -13,11 +13,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packages in the hands of an operator who has the manual and nothing else.
-@Slow
+@Tag("packages")
+@Tag("release")
 class PackagesIT {
 
   private static final String NOBODY = "setpriv --reuid nobody --regid nogroup --clear-groups ";
@@ -37,7 +39,7 @@ class PackagesIT {
 
   @BeforeAll
   static void build(@TempDir Path scratch) {
-    packages = BuiltPackages.assumeFromClone(scratch);
+    packages = TestTier.isSoak() ? BuiltPackages.assumeFromClone(scratch) : BuiltPackages.assume();
   }
 
   @BeforeEach

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,12 +15,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The units of a recovery and the guard, by their own command lines.
+@Tag("packages")
+@Tag("gate")
 class RecoveryUnitsIT {
   private static final Unit GUARD = Unit.shipped("fireweed-guard.service");
   private static final String PROGRAM = "usr/local/bin/fireweed";
@@ -119,7 +121,7 @@ class RecoveryUnitsIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theUnitsBringAMemberBackAndTheGuardRefusesItsOldDirectory() throws IOException {
     EtcdPrograms go = EtcdPrograms.assume("3.4");
     ClusterPlan.Member at = ClusterPlan.of(1).members().getFirst();

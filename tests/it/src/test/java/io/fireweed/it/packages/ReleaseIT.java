@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.EarlierRelease;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
@@ -14,12 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The files of a release agree with each other, the RPM and the unit of a protected copy work, and
 /// earlier packages upgrade.
-@Slow
+@Tag("packages")
+@Tag("release")
 class ReleaseIT {
   private static final String AGENT_PID = "systemctl show --value -p MainPID fireweed-agent";
   private static final String START_BACKUPS =
@@ -132,6 +133,7 @@ class ReleaseIT {
   }
 
   @Test
+  @Tag("soak")
   void thePackageOfTheLastReleaseUpgradesUnderARunningAgent() throws IOException {
     try (MachineRoom room = new MachineRoom(folder)) {
       Path earlier = EarlierRelease.assume(EarlierRelease.LAST).launcher().resolveSibling("..");

@@ -3,15 +3,16 @@ package io.fireweed.it.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Both packages under a systemd that runs, with the units' sandboxes in force.
-@Slow
+@Tag("packages")
+@Tag("soak")
 class SystemdIT {
   private static final String READ = "etcdctl get greeting --print-value-only";
 

@@ -54,7 +54,7 @@ final class Browser {
   void visit(String file, LoggedProcess server, Map<String, String> variables) {
     Map<String, String> environment = new HashMap<>(variables);
     environment.put("PATH", programs + File.pathSeparator + System.getenv("PATH"));
-    environment.put("SLOW", Boolean.toString(TestTier.isSlow()));
+    environment.put("SLOW", Boolean.toString(TestTier.isPastGate()));
     environment.put("PATIENCE_SECONDS", System.getProperty("node.patience", "180"));
     environment.put("CHROMIUM", chromium.toString());
     environment.put("PAGE_URL", awaitPrinted(server, ADDRESS));

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Chromium visits the demo: it finds the bad changes, and their commands take them back.
+@Tag("undo")
+@Tag("gate")
 class PageIT {
   private static final Pattern ENDPOINTS =
       Pattern.compile("(?<=members answer at )unix://\\S+(?=\n)");

@@ -4,7 +4,6 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
@@ -19,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Chromium visits the page that an agent serves, around a real recovery.
-@Slow
+@Tag("undo")
+@Tag("release")
 class RecoveredPageIT extends Scenarios {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)

@@ -3,7 +3,6 @@ package io.fireweed.it.patroni;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
@@ -12,13 +11,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test begins after a failover: etcd was pinned while pg1 led and had one row, then pg1 was
 /// stopped, and pg2 has committed 99 more.
-@Slow
+@Tag("manual")
+@Tag("release")
 class PatroniIT extends Scenarios {
   private static final String LEADER = "/service/shop/leader";
   private static final String COUNT = "select count(*) from orders";

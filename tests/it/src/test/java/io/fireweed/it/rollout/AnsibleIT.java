@@ -3,18 +3,19 @@ package io.fireweed.it.rollout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `docs/ansible.md` as typed.
-@Slow
+@Tag("rollout")
+@Tag("release")
 class AnsibleIT {
   private static final String VAULT = "--vault-password-file vault-password";
   private static final String PROCESSES = "systemctl show -p InvocationID etcd fireweed-agent";

@@ -3,7 +3,6 @@ package io.fireweed.it.rollout;
 import static io.fireweed.it.rollout.DebianCluster.AS_CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Page;
 import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
@@ -11,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A new user follows the manual. The shared `/mnt` stands in for copying between the machines.
-@Slow
+@Tag("rollout")
+@Tag("release")
 class ByHandIT {
   private static final String INSTALL = "apt-get install -y --no-remove ./fireweed_*.deb";
   private static final String WITH_KIT = "cd /mnt; export FIREWEED_IDENTITY=recovery-kit.txt; ";

@@ -1,16 +1,24 @@
 package io.fireweed.it.runner;
 
+import io.fireweed.fixtures.TestPace;
+import io.fireweed.fixtures.TestTier;
+import io.fireweed.it.Checkout;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Reader;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.UniqueId;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -18,59 +26,35 @@ import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs several tests at a time.
-///
-/// A class whose tests share something says `@Execution(SAME_THREAD)`. A test that needs the
-/// processors or the JVM for itself says `@Isolated`.
+/// Runs tests with the settings of `tests/junit.properties`, and tells of each finished class.
 public final class SideBySide implements TestExecutionListener {
-  private static final String PARALLEL = "junit.jupiter.execution.parallel.";
   private static final String TIME_LIMIT = "junit.jupiter.execution.timeout.default";
 
-  private final Consumer<ClassReport> finished;
+  private final ObjIntConsumer<ClassReport> finished;
   private final Map<String, List<Outcome>> outcomes = new HashMap<>();
   private final Map<String, Long> beganNanos = new HashMap<>();
   private final List<String> troubles = new ArrayList<>();
   private TestPlan plan;
+  private int leftCount;
 
-  private SideBySide(Consumer<ClassReport> finished) {
+  private SideBySide(ObjIntConsumer<ClassReport> finished) {
     this.finished = finished;
   }
 
-  /// Runs the tests of one class side by side too.
-  ///
-  /// @param finished is told of each class as soon as its last test has ended
+  /// @param finished is told of a class as soon as its last test has ended, and how many are left
   public static void run(
-      LauncherDiscoveryRequestBuilder tests, int jobs, Consumer<ClassReport> finished) {
-    execute(
-        tests
-            .configurationParameter(PARALLEL + "mode.default", "concurrent")
-            .configurationParameter(TIME_LIMIT, "30 m"),
-        jobs,
-        finished);
-  }
-
-  /// Runs classes side by side, and the tests of each in turn.
-  static void runClasses(
-      LauncherDiscoveryRequestBuilder tests, int jobs, Consumer<ClassReport> finished) {
-    execute(
-        tests
-            .configurationParameter(PARALLEL + "mode.default", "same_thread")
-            .configurationParameter(TIME_LIMIT, "10 m"),
-        jobs,
-        finished);
-  }
-
-  private static void execute(
-      LauncherDiscoveryRequestBuilder tests, int jobs, Consumer<ClassReport> finished) {
-    Map<String, String> settings =
-        Map.of(
-            PARALLEL + "enabled", "true",
-            PARALLEL + "mode.classes.default", "concurrent",
-            PARALLEL + "config.executor-service", "worker_thread_pool",
-            PARALLEL + "config.strategy", "fixed",
-            PARALLEL + "config.fixed.parallelism", Integer.toString(jobs));
+      LauncherDiscoveryRequestBuilder tests, ObjIntConsumer<ClassReport> finished)
+      throws IOException {
+    Properties settings = new Properties();
+    try (Reader file = Files.newBufferedReader(Checkout.root().resolve("tests/junit.properties"))) {
+      settings.load(file);
+    }
+    settings.put(TIME_LIMIT, TestTier.isSoak() ? "3 h" : TestTier.isPastGate() ? "45 m" : "10 m");
+    for (String name : settings.stringPropertyNames()) {
+      tests.configurationParameter(name, System.getProperty(name, settings.getProperty(name)));
+    }
     SideBySide listener = new SideBySide(finished);
-    LauncherFactory.create().execute(tests.configurationParameters(settings).build(), listener);
+    LauncherFactory.create().execute(tests.build(), listener);
     listener.requireNoneLost();
   }
 
@@ -85,6 +69,7 @@ public final class SideBySide implements TestExecutionListener {
   @Override
   public synchronized void testPlanExecutionStarted(TestPlan started) {
     plan = started;
+    leftCount = plan.getRoots().stream().mapToInt(engine -> plan.getChildren(engine).size()).sum();
   }
 
   @Override
@@ -129,13 +114,21 @@ public final class SideBySide implements TestExecutionListener {
       ofClass.add(new Outcome(className.get(), String.join("", names), result, detail));
     }
     if (path.size() == 2) {
-      Duration took = Duration.ofNanos(System.nanoTime() - beganNanos.get(className.get()));
       try {
-        finished.accept(new ClassReport(className.get(), took, ofClass));
+        finished.accept(report(className.get(), test, ofClass), --leftCount);
       } catch (RuntimeException failure) {
         troubles.add(trace(failure));
       }
     }
+  }
+
+  private ClassReport report(String className, TestIdentifier test, List<Outcome> ofClass) {
+    return new ClassReport(
+        className,
+        test.getTags().stream().map(TestTag::getName).toList(),
+        Duration.ofNanos(System.nanoTime() - beganNanos.get(className)).toMillis(),
+        TestPace.shareOf(className).toMillis(),
+        ofClass);
   }
 
   /// An id names the engine, the class, and then the method and its case.

@@ -1,8 +1,9 @@
-/// Runs tests side by side in one JVM, which loads and compiles the code once for all of them.
+/// Runs the tests of all modules in one JVM, which loads and compiles the code once for all of
+/// them.
 ///
-/// [SideBySide] runs them and gives an [Outcome] for each, and [ClassReport] is what is kept of
-/// each finished class. Two programs use them: [GatePart] for `./dev test` and `./dev check`, and
-/// [DataPart] for the scenarios of `./dev check --slow data`.
+/// [TestRun] is what `./dev test` and `./dev check` start. It chooses tests by their tier and
+/// [Area], lets [SideBySide] run them, keeps a [ClassReport] of each class in [Reports], and ends
+/// with a [Summary].
 @NullMarked
 package io.fireweed.it.runner;
 

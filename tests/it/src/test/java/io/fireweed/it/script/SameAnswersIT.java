@@ -8,18 +8,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random requests, answered by a real etcd 3.5 and by our member alike.
 ///
-/// Ours runs inside the JVM, and in the slow tier as a process. `-Djudged=ETCD_3_4` puts another
-/// server in our member's place.
+/// Ours runs inside the JVM, and in the soak as a process. `-Djudged=ETCD_3_4` puts another server
+/// in our member's place.
+@Tag("server")
+@Tag("gate")
 class SameAnswersIT {
   private static final int ROUNDS = TestTier.rounds(1, 3);
-  private static final int STEPS = Integer.getInteger("steps", TestTier.isSlow() ? 3_000 : 300);
+  private static final int STEPS = Integer.getInteger("steps", TestTier.isSoak() ? 3_000 : 300);
   private static final Subject JUDGED =
-      Subject.valueOf(System.getProperty("judged", TestTier.isSlow() ? "OURS" : "EMBEDDED"));
+      Subject.valueOf(System.getProperty("judged", TestTier.isSoak() ? "OURS" : "EMBEDDED"));
 
   @TempDir Path temporary;
 

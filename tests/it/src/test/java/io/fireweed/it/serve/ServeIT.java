@@ -3,6 +3,7 @@ package io.fireweed.it.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
@@ -10,7 +11,6 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.WriteTx;
@@ -38,12 +38,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What Go's `etcdctl` gets from `fireweed serve`, and what that leaves behind.
+@Tag("restore")
+@Tag("gate")
 class ServeIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String LEASE = "430ca1fa8b445a0f";
@@ -55,7 +57,7 @@ class ServeIT {
 
   @BeforeEach
   void copySnapshot() {
-    EtcdPrograms.assume("3.5");
+    EtcdPrograms.assumeFrom("3.5");
     Fixtures.copyFile("v34-snapshot.db", folder.resolve("backup.db"));
   }
 
@@ -91,9 +93,9 @@ class ServeIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @ParameterizedTest
-  @ValueSource(strings = {"3.5", "3.4"})
+  @EachRelease
   void everyWriteIsRefusedAndThePastCanBeWatchedAndSaved(String release) throws IOException {
     EtcdPrograms go = EtcdPrograms.assume(release);
     try (Serving served = Serving.start(folder, "backup.db@rev:12")) {
@@ -169,7 +171,7 @@ class ServeIT {
   }
 
   /// The scratch copy starts later, so when its lease has ended, the other's would have.
-  @Slow
+  @Tag("release")
   @Test
   void aLeaseEndsOnlyInAScratchCopyAndNoAlarmStopsItsWrites() throws IOException {
     byte[] snapshot = Fixtures.bytes("v34-snapshot.db");
@@ -194,7 +196,7 @@ class ServeIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void nobodyNeedsThePasswordsOfThePoint() throws IOException {
     Fixtures.copyFile("v35-auth/db", folder.resolve("db"));
@@ -205,7 +207,7 @@ class ServeIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aPortSaysWhoCanReadAndLetsNoWebPageIn() throws Exception {
     String listen = "--listen=127.0.0.1:" + FreePorts.one();
@@ -229,7 +231,7 @@ class ServeIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void afterAKillNoMemberRunsAndTheNextRunCleansUp() throws IOException {
     try (Serving killed = Serving.start(folder, "backup.db", "--scratch", "--listen=unix:past")) {
@@ -256,7 +258,7 @@ class ServeIT {
   }
 
   /// Its `TMPDIR` can hold no socket.
-  @Slow
+  @Tag("release")
   @Test
   void aMemberThatEndsByItselfIsTold() throws IOException {
     Path odd = Files.createDirectory(folder.resolve("a, b " + "x".repeat(100)));

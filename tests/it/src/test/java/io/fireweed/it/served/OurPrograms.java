@@ -74,7 +74,7 @@ public final class OurPrograms {
   /// {@return the class path without the tests, which bring settings of their own}
   private static String classPath() {
     String tests = OurPrograms.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-    return OwnJvm.classPath(
+    return OwnJvm.programClassPath(
         Arrays.stream(System.getProperty("java.class.path").split(":", -1))
             .filter(entry -> !Path.of(entry).equals(Path.of(tests)))
             .collect(Collectors.joining(":")));

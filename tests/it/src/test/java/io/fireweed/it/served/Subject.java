@@ -7,6 +7,7 @@ import io.fireweed.testkit.embedded.EmbeddedEtcd;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /// A program that serves etcd's API.
@@ -25,14 +26,12 @@ public enum Subject {
       return EtcdPrograms.assume("3.5");
     }
   },
-  /// For tests that name it.
   ETCD_3_6 {
     @Override
     public EtcdPrograms programs() {
       return EtcdPrograms.assume("3.6");
     }
   },
-  /// For tests that name it.
   ETCD_3_7 {
     @Override
     public EtcdPrograms programs() {
@@ -65,43 +64,53 @@ public enum Subject {
     }
   };
 
-  /// {@return our member inside this process, which starts soonest} In the slow tier, all four.
+  /// The upstream etcd of this run, which is at least 3.5.
+  public static final Subject ETCD = of(EtcdPrograms.releaseFrom("3.5"));
+
+  /// {@return our member inside this process, which starts soonest} After the gate the upstream
+  /// etcd too, and in the soak also our member as a process.
   public static List<Subject> all() {
-    return TestTier.isSlow() ? everyCase() : chosen(EMBEDDED);
+    return TestTier.isPastGate()
+        ? withUpstream(TestTier.cases(List.of(EMBEDDED), List.of(OURS)))
+        : chosen(EMBEDDED);
   }
 
-  /// {@return as [#all], with the newest etcd that is installed in the gate too}
+  /// {@return as [#all], with one upstream etcd in the gate too}
   public static List<Subject> allWithOneEtcd() {
-    return TestTier.isSlow() ? everyCase() : chosen(newestEtcd(), EMBEDDED);
+    return TestTier.isPastGate() ? all() : chosen(ETCD, EMBEDDED);
   }
 
   /// {@return as [#allWithOneEtcd], with our member as a process: for tests that choose its ports}
   public static List<Subject> oneEtcdAndOurs() {
-    return TestTier.isSlow() ? processes() : chosen(newestEtcd(), OURS);
+    return TestTier.isPastGate() ? processes() : chosen(ETCD, OURS);
   }
 
   /// {@return every subject that is a process of its own}
   public static List<Subject> processes() {
-    return chosen(ETCD_3_4, ETCD_3_5, OURS);
+    return withUpstream(List.of(OURS));
   }
 
-  /// {@return our member, as a process and inside this one} With every case asked for, etcds too:
-  /// as controls, see [#survives].
+  /// {@return our member, as a process and inside this one} In the soak the upstream etcd too: as a
+  /// control, see [#survives].
   public static List<Subject> members() {
-    return TestTier.isSlow() ? everyCase() : chosen(OURS, EMBEDDED);
+    return TestTier.isSoak() ? all() : chosen(OURS, EMBEDDED);
   }
 
   /// {@return those of [#members] that are processes of their own}
   public static List<Subject> memberProcesses() {
-    return TestTier.isSlow() ? processes() : chosen(OURS);
+    return TestTier.isSoak() ? processes() : chosen(OURS);
   }
 
-  private static List<Subject> everyCase() {
-    return chosen(ETCD_3_4, ETCD_3_5, OURS, EMBEDDED);
+  private static List<Subject> withUpstream(List<Subject> ours) {
+    return chosen(Stream.concat(upstream(), ours.stream()).toArray(Subject[]::new));
   }
 
-  private static Subject newestEtcd() {
-    return EtcdPrograms.find("3.5").isPresent() ? ETCD_3_5 : ETCD_3_4;
+  private static Stream<Subject> upstream() {
+    return EtcdPrograms.releases().stream().map(Subject::of);
+  }
+
+  private static Subject of(String release) {
+    return valueOf("ETCD_" + release.replace('.', '_'));
   }
 
   private static List<Subject> chosen(Subject... candidates) {
@@ -110,6 +119,11 @@ public enum Subject {
       return List.of(candidates);
     }
     return Arrays.stream(chosen.split(",", -1)).map(Subject::valueOf).toList();
+  }
+
+  /// {@return a flag as this program spells it, of those that were experimental before 3.6}
+  public String graduated(String flag) {
+    return this == ETCD_3_4 || this == ETCD_3_5 ? flag.replaceFirst("--", "--experimental-") : flag;
   }
 
   /// {@return whether it is our member, as a process or inside this one}

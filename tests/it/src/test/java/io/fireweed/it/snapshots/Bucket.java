@@ -68,7 +68,7 @@ final class Bucket implements AutoCloseable {
   }
 
   static EtcdPrograms newestEtcd() {
-    return EtcdPrograms.find("3.6").orElseGet(() -> EtcdPrograms.assumeAny().getLast());
+    return EtcdPrograms.assumeAny().getLast();
   }
 
   String location(String path) {

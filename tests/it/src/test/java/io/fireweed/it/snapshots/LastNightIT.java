@@ -2,20 +2,21 @@ package io.fireweed.it.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ControlPlane;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
-import io.fireweed.it.kubernetes.ControlPlane;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A deleted namespace comes back into a real API server, from the snapshot of a nightly job.
-@Slow
+@Tag("restore")
+@Tag("release")
 class LastNightIT {
   @TempDir Path folder;
 

@@ -7,7 +7,6 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.Code;
 import java.io.ByteArrayOutputStream;
@@ -25,6 +24,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The folder of each tool, with the names, side files and packing that the tool uses.
-@Slow
+@Tag("restore")
+@Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LayoutsIT {
   private static final String GUIDE = "docs/backup/snapshots.md";

@@ -10,7 +10,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,13 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent watches the bucket of a daily job, which stops, comes back, and then writes rubbish.
 ///
 /// The story begins two days ago, so that no name is dated after its upload.
-@Slow
+@Tag("restore")
+@Tag("release")
 class WatcherIT {
   private final Queue<String> events = new ConcurrentLinkedQueue<>();
   private volatile Duration ahead = Duration.ofHours(-48);

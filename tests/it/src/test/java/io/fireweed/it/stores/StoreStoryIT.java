@@ -3,7 +3,6 @@ package io.fireweed.it.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Cloud;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
@@ -13,10 +12,12 @@ import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The life of a repository in short: `init`, an agent, expiry, the loss of every disk, a recovery.
-@Slow
+@Tag("stores")
+@Tag("release")
 class StoreStoryIT extends Scenarios {
   @Test
   void minio() throws IOException {

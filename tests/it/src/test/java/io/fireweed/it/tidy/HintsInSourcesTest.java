@@ -17,12 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands that the texts of the programs advise exist and are given as data, whether or not a
 /// test provokes them.
+@Tag("rules")
+@Tag("gate")
 class HintsInSourcesTest {
   private static final Command PROGRAM = Fireweed.program();
   private static final Pattern STRING = Pattern.compile("\"((?:\\\\.|[^\"\\\\\n])*+)\"");

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What holds for every Java source.
+@Tag("rules")
+@Tag("gate")
 class JavaSourcesTest {
   private static final Pattern LAYOUT_TABLE =
       Pattern.compile("^\\s*/// \\| *offset *\\| *(size|length) *\\|.*\\| *unit *\\|.*");

@@ -12,11 +12,14 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the documents name exists: modules, packages, types, tests, flags, messages and headings.
+@Tag("rules")
+@Tag("gate")
 class NamesInDocumentsTest {
   private static final String BELOW = "/java/io/fireweed/";
   private static final List<String> SOURCES =

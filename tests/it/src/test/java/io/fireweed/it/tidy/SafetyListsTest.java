@@ -13,9 +13,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The page on safety checks names the same checks as `recovery.safety`, in the same order.
+@Tag("rules")
+@Tag("gate")
 class SafetyListsTest {
   private static final String SOURCES = "tools/recovery/src/main/java/io/fireweed/recovery/safety";
   private static final String PAGE = "docs/internals/safety-checks.md";

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What holds for every text of the project, and for its documents.
+@Tag("rules")
+@Tag("gate")
 class TextsTest {
   private static final long LARGEST_BYTES = 256 * 1024;
 

@@ -3,7 +3,6 @@ package io.fireweed.it.tidy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,10 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The texts that spell out the version agree with the build.
+@Tag("rules")
+@Tag("gate")
 class VersionTest {
   private static final Map<String, String> VERSION_IN_FILE =
       Map.of(
@@ -31,7 +33,7 @@ class VersionTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void oneCommandChangesThemAllAndOnlyReleasesKeepTheirNotes(@TempDir Path copy)
       throws IOException {
     for (String name : VERSION_IN_FILE.keySet()) {

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
@@ -23,11 +22,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `put-back` writes into Go's etcd, and what it leaves alone.
+@Tag("undo")
 class PutBackIT {
   private static final String TERMINATING = ",\"deletionTimestamp\":\"now\"";
   private static final String EVENT =
@@ -37,7 +38,7 @@ class PutBackIT {
   @TempDir Path folder;
 
   private RealEtcd start(String name, String... flags) {
-    return RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve(name), flags);
+    return RealEtcd.start(EtcdPrograms.assumeFrom("3.4"), folder.resolve(name), flags);
   }
 
   @Test
@@ -103,7 +104,7 @@ class PutBackIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void everyNamespaceThatIsNamedComesBack() {
     try (RealEtcd etcd = start("m");
@@ -121,7 +122,7 @@ class PutBackIT {
     }
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void keysOfAnEndedLeaseAreRefusedUntilItIsNamed() {
     try (RealEtcd etcd = start("m");
@@ -153,7 +154,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aKeyThatAnotherLivingLeaseHoldsNeedsForce() {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {
@@ -203,7 +204,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aReversalNeedsForceOnlyForAKeyThatSomebodyElseHasTaken() {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {
@@ -232,7 +233,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void eachObjectOfKubernetesGetsARevisionOfItsOwn() {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {
@@ -250,7 +251,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aNamespaceIsHeldBackByAChangeAndCanBeTakenBackFromThere() {
     String namespace = "/registry/namespaces/shop";
     String pod = "/registry/pods/shop/a";
@@ -279,7 +280,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatTheDeletionOfANamespaceTakesAfterThePreviewComesBackToo() {
     String namespace = "/registry/namespaces/shop";
     String settings = "/registry/configmaps/shop/settings";
@@ -308,7 +309,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aPlanThatWasKilledWhileAWorkloadWasRemovedBringsItBack() {
     String namespace = "/registry/namespaces/shop";
     String job = "/registry/jobs/shop/once";
@@ -329,7 +330,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aPointFromAfterTheDeletionDoesNotRollAnotherTenantBack() {
     String settings = "/two/configmaps/shop/settings";
     try (RealEtcd etcd = start("m");
@@ -358,7 +359,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aPlanWritesOnlyWhatIsAsItsPreviewSawIt() throws IOException {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {
@@ -399,7 +400,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aClusterFoundedAgainWithTheSameIdsIsRefused() throws IOException {
     try (RealEtcd etcd = start("m")) {
       String point;
@@ -448,7 +449,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRestoredClusterIsKnownByItsRowsAndAnOlderCloneIsRefused() throws IOException {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {
@@ -481,7 +482,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void whatIsRefusedForItsSizeIsHalvedAndOneKeyTooLargeStopsNoOther() {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd);
@@ -498,7 +499,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void valuesThatHaveGrownAreOverwrittenOnASmallHeap() {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {
@@ -514,7 +515,7 @@ class PutBackIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void manyKeysGoBackOnASmallHeapThroughARestartOfTheMember() {
     int count = Integer.getInteger("keys", 100_000);

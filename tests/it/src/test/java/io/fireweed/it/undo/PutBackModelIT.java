@@ -13,7 +13,7 @@ import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Ask;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +30,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random histories with a writer that goes on. The judge is etcd's own record of what happened.
-@Slow
+@Tag("undo")
+@Tag("release")
 class PutBackModelIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int KEYS = 300;
@@ -44,12 +46,12 @@ class PutBackModelIT {
   @Test
   void nothingIsWrittenThatWasNotAllowedAndACallAfterAKillEndsTheWork() {
     SeededRandom.check(
-        Integer.getInteger("rounds", 20),
+        TestTier.rounds(4, 20),
         random -> {
           Path place = Files.createTempDirectory(folder, "round");
           try (RealEtcd etcd =
                   RealEtcd.start(
-                      EtcdPrograms.assume(random.nextBoolean() ? "3.4" : "3.5"),
+                      EtcdPrograms.assumeFrom(random.nextBoolean() ? "3.4" : "3.5"),
                       place.resolve("m"));
               Desk desk = new Desk(place, etcd)) {
             round(desk, random);

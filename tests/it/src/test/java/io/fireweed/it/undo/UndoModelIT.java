@@ -7,7 +7,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
@@ -27,12 +27,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `fireweed undo` on plain keys, and on deleted objects that are written without an API server.
 /// The model is three maps: before the change, after it, and now.
-@Slow
+@Tag("undo")
+@Tag("release")
 class UndoModelIT {
   private static final int KEYS = 30;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -46,7 +48,7 @@ class UndoModelIT {
 
   @BeforeEach
   void start() throws IOException {
-    etcd = RealEtcd.start(EtcdPrograms.assume("3.5"), folder.resolve("m"));
+    etcd = RealEtcd.start(EtcdPrograms.assumeFrom("3.5"), folder.resolve("m"));
     desk = new Desk(folder, etcd);
     Files.writeString(
         folder.resolve("fireweed.yaml"),
@@ -68,7 +70,7 @@ class UndoModelIT {
   void aKeyGoesBackIfItStillHasTheValueOfTheChange() {
     AtomicInteger rounds = new AtomicInteger();
     SeededRandom.check(
-        Integer.getInteger("rounds", 10), random -> round("/r" + rounds.incrementAndGet(), random));
+        TestTier.rounds(3, 10), random -> round("/r" + rounds.incrementAndGet(), random));
   }
 
   private void round(String top, Random random) {

@@ -9,10 +9,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What an embedded cluster promises to the tests that use it.
+@Tag("server")
 class EmbeddedClusterTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

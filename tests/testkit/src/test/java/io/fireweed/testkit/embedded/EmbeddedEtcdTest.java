@@ -18,11 +18,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What an embedded member promises to the tests that use it.
+@Tag("server")
+@Tag("gate")
+@Isolated
 class EmbeddedEtcdTest {
 
   @RegisterExtension static final EmbeddedEtcd SHARED = EmbeddedEtcd.builder().build();

@@ -10,11 +10,14 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.member.LiveMember;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Of two voters one is removed. Until the other durably knows that, it needs the vote of the one
 /// that has gone.
+@Tag("server")
+@Tag("gate")
 class LastVoterTest {
   private static final long MILLI = 1_000_000;
   private static final long LEARNER = 9;

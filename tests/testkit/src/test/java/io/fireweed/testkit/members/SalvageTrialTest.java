@@ -6,10 +6,13 @@ import io.fireweed.fixtures.TestTier;
 import io.fireweed.testkit.members.SalvageTrial.Verdict;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("server")
+@Tag("gate")
 class SalvageTrialTest {
   private static final long GATE_SEED = 20261222;
   private static final int RUNS = TestTier.rounds(40, 100);

@@ -17,8 +17,11 @@ import io.fireweed.testkit.members.VirtualDisk.Honesty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
+@Tag("gate")
 class WholeClusterTest {
   private static final long GATE_SEED = 20261222;
   private static final int RUNS = TestTier.rounds(4, 100);

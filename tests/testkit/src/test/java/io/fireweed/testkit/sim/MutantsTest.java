@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.MutantLoader;
-import io.fireweed.fixtures.Slow;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The simulator can see: each core with one thing wrong is caught, and the real one is not.
+@Tag("server")
+@Tag("gate")
 class MutantsTest {
   private static final long MOST_SEEDS = 100;
 
@@ -35,7 +37,7 @@ class MutantsTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theRealCoreLoadedTheSameWayPassesTheSameSeeds() throws Exception {
     LongFunction<String> run = MutantLoader.load(SeedRun.class, "raft", List.of());
     for (long seed = 1; seed <= MOST_SEEDS; seed++) {

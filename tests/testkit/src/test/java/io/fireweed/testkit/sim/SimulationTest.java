@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.TestTier;
 import java.util.EnumMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
+@Tag("gate")
 class SimulationTest {
   private static final long GATE_SEED = 20261120;
   private static final int RUNS = TestTier.rounds(60, 400);

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("backup")
 class DefragmenterTest implements MemberCalls, Defragmenter.OwnMachine {
   private final TurnStore store = new TurnStore();
   private final List<String> done = new ArrayList<>();

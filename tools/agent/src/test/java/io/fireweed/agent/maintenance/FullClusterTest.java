@@ -19,9 +19,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The decisions during a NOSPACE alarm, other than those about defragmentation.
+@Tag("backup")
 class FullClusterTest {
   private static final Instant NOW = Instant.parse("2027-01-01T12:00:00Z");
 

@@ -8,10 +8,12 @@ import io.fireweed.settings.MaintenanceSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("backup")
 class MaintenanceAdviceTest {
   @Test
   void theSuggestionToDefragmentWarnsOfLostLocks() {

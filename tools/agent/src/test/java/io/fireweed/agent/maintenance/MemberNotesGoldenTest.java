@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Head;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The notes by which the agents know that every voter has one of them beside it.
+@Tag("backup")
 class MemberNotesGoldenTest {
   private static final long ID = 0x8e9e05c52164694dL;
   private static final Head EMPTY = Head.begin("0123456789abcdef", 1);

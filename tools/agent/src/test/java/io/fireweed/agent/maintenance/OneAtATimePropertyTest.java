@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("backup")
 class OneAtATimePropertyTest {
   private static final int STEPS = 2000;
 

@@ -20,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class MetricsTest {
   private final List<Coverage> clusters = new CopyOnWriteArrayList<>();
   private final PortUrl address = new PortUrl(PortUrl.Scheme.HTTP, "127.0.0.1", FreePorts.one());

@@ -7,10 +7,12 @@ import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpHead;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("backup")
 class AdmissionTest {
   private static Admission page(String token, String... hosts) {
     return new Admission(

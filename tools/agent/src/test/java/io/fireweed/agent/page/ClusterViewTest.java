@@ -6,8 +6,10 @@ import io.fireweed.archive.object.DbUsage;
 import io.fireweed.format.fault.Advice;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class ClusterViewTest {
   @Test
   void theOverviewKeepsTheReleasedWarningOfANearlyFullDb() {

@@ -24,10 +24,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the server of the page answers about played backups, and whom it answers.
+@Tag("backup")
 class PageTest {
   private static final String SECRET =
       """

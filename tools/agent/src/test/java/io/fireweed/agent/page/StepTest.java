@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.fault.Advice;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class StepTest {
   @Test
   void everyCommandOfAHintIsAStepOfItsOwn() {

@@ -10,9 +10,11 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a command reads from the answers of its agent.
+@Tag("backup")
 class AnswersTest {
   private final AgentAlarm split =
       new AgentAlarm(AgentAlarm.Kind.CLUSTER, Code.CLUSTER_SPLIT, "text", Advice.of("hint"));

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("backup")
 class MailboxTest {
   public static void main(String[] arguments) throws IOException {
     new Mailbox(Path.of(arguments[0])).open(Instant.now()).close();

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class ClusterStatusTest {
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
   private static final List<AgentAlarm> ALARM =

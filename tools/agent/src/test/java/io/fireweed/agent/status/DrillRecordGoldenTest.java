@@ -8,9 +8,11 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The record of a drill that has found a key missing, as 0.5.0 writes it.
+@Tag("backup")
 class DrillRecordGoldenTest {
   @Test
   void aRecordedLackOfAKeyIsAWarningAndNoFailure() throws IOException {

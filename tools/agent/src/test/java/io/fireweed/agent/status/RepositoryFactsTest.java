@@ -22,11 +22,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The alarms that follow from a repository as time passes. Only names and labels are read, so the
 /// bases hold no db.
+@Tag("backup")
 class RepositoryFactsTest {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final Duration EVERY = Duration.ofSeconds(30);

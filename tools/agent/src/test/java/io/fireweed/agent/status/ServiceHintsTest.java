@@ -3,8 +3,10 @@ package io.fireweed.agent.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class ServiceHintsTest {
   @Test
   void aUnitNamesSystemd() {

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The file `last-drill` as 0.4.0 and 0.5.0 write it, which later releases must read.
+@Tag("backup")
 class WatchStateGoldenTest {
   private static final Instant TAKEN = Instant.parse("2026-01-01T00:00:00Z");
   private static final WatchState STATE =

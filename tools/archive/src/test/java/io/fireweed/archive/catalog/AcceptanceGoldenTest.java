@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An acceptance in format 1, which every later release must read.
+@Tag("backup")
 class AcceptanceGoldenTest {
   private static final String FILE =
       """

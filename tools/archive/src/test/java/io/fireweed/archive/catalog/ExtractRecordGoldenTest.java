@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The record of an extract and its claim, as `extract` and `node recover` wrote them in format 1.
 /// Every later release must read them, and they are never written anew.
+@Tag("backup")
 class ExtractRecordGoldenTest {
   @Test
   void theClaimTakesThePlaceOfTheExtract() throws IOException, URISyntaxException {

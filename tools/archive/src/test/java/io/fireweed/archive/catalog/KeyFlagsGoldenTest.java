@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The names by which a repository records a change of keys, and the notes of a head beside them.
+@Tag("backup")
 class KeyFlagsGoldenTest {
   private static final Keys KEYS =
       Keys.NONE.withSecrets("FIREWEED-LINK-KEY-" + "01".repeat(32), "test");

@@ -12,12 +12,14 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The notes and flags of format 1, which every later release must read. They are never written
 /// anew. The bases have a label and no db.
 ///
 /// `a` and `b` saw a split, and `b` has lost its head; that of `c` went with a removed history.
+@Tag("backup")
 class NotesGoldenTest {
   private final Catalog catalog;
 

@@ -14,8 +14,10 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class LookupTest {
   private static Lookup<String> failing(Exception failure) throws IOException {
     return Lookup.read(() -> {

@@ -13,10 +13,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The copier's records as releases 0.3.0 and 0.4.0 write them.
+@Tag("backup")
 class CopierRecordsGoldenTest {
   private static final Instant TIME = Instant.ofEpochMilli(2000);
 

@@ -10,7 +10,6 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -30,11 +29,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Copies, follows and expires 100,000 objects in a small heap, which also holds both stores.
-@Slow
+@Tag("backup")
+@Tag("release")
 class LargeCopyIT {
   private static final String FOLDER = "prod/a/0123456789abcdef/";
   private static final int COUNT = 100_000;

@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares with the library's encryption. No digest of a name helps here to notice damage.
+@Tag("backup")
 class AgeInputPropertyTest {
   private static final int PLAIN = 64 << 10;
   private static final int SEALED = PLAIN + 16;

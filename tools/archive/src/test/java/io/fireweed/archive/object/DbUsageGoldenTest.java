@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class DbUsageGoldenTest {
   private static final String LINE = "8e9e05c52164694d 800 300 1000 1798675200000";
   private static final Instant ASKED = Instant.ofEpochMilli(1798675200000L);

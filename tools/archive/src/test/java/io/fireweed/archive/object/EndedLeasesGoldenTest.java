@@ -6,8 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class EndedLeasesGoldenTest {
   private static final Label SEGMENT = Label.of(ObjectKind.SEGMENT, 1, 2, 1, Instant.EPOCH);
   private static final List<String> LINES = List.of("ffffffffffffffff 600", "a1 2592000");

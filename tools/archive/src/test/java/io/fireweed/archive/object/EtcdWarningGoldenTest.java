@@ -8,8 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class EtcdWarningGoldenTest {
   private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
   private static final long MB = 1_000_000;

@@ -11,10 +11,13 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A repository's location leads to a server that is no store.
+@Tag("backup")
+@Tag("gate")
 class ForeignServerIT {
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azblob"})

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("backup")
 class PackedObjectTest {
   /// Enough for several jobs of zstd's thread.
   private final byte[] body = new byte[9 << 20];

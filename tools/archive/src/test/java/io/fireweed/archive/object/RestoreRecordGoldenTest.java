@@ -3,9 +3,11 @@ package io.fireweed.archive.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The optional fields of a restore record in format 1, which every later release must read.
+@Tag("backup")
 class RestoreRecordGoldenTest {
   private static final Label OLDEST =
       Label.of(ObjectKind.RESTORE, 20, 1_000_020, 0, Instant.EPOCH)

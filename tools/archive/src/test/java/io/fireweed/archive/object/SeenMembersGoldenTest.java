@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The fields `listed` and `removed` of a head in format 1.
+@Tag("backup")
 class SeenMembersGoldenTest {
   private static final long FORCED = 0xfedcba9876543210L;
   private static final Label RECORDED =

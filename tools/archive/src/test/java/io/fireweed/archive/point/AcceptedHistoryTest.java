@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// For how long an acceptance holds. Here a clone was given up for the cluster of machine `a`.
+@Tag("backup")
 class AcceptedHistoryTest extends ModelScene {
   private static final String FILE = "prod/accepted/acceptance-1.txt";
 

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// That two folders cannot be compared never makes them one line.
+@Tag("backup")
 class ClonesTest extends ModelScene {
   @Test
   void aBranchThatCannotBeReadStaysWholeWhenItsFolderExpires() throws IOException {

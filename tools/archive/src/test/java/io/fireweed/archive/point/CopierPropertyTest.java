@@ -18,7 +18,6 @@ import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -39,6 +38,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The copier on the model of a repository.
+@Tag("backup")
 class CopierPropertyTest {
   private static final Duration DAY = Duration.ofDays(1);
 
@@ -533,7 +534,7 @@ class CopierPropertyTest {
         .isEqualTo(isKnown);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aSteadyKeepNeverWarnsHoweverRarelyTheCopierLooks() {
     SeededRandom.check(

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Ticks of clones, in folders of their own and in that of the machine.
+@Tag("backup")
 class DisputedTicksTest extends ModelScene {
   private ModelMachine ticking(ModelMachine machine, int... counts) throws IOException {
     for (int count : counts) {

@@ -7,9 +7,11 @@ import io.fireweed.archive.point.ModelSite.Answer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The end of a line is not taken for a moment that other folders know more of.
+@Tag("backup")
 class EarlyEndTest extends ModelScene {
   private Answer latestOf(ModelMachine machine) throws IOException {
     return site.restore(new Moment.Latest(), Optional.of(machine.history()));

@@ -15,7 +15,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -35,13 +35,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A large first copy stores its objects side by side, so an interruption leaves gaps. The next
 /// call fills them, and raises no alarm.
-@Slow
+@Tag("backup")
+@Tag("release")
 class InterruptedCopyIT {
   private static final int CHAINS = 3;
   private static final int SEGMENTS_A_CHAIN = 150;
@@ -68,7 +70,7 @@ class InterruptedCopyIT {
   @EnumSource
   void theNextCallFillsTheGapOfAFailedUpload(Way way) {
     SeededRandom.check(
-        6,
+        TestTier.rounds(2, 6),
         random -> {
           try (ModelSite site = newSite()) {
             ModelMachine machine = fill(site);

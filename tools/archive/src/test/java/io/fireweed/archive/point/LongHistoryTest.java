@@ -20,9 +20,11 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a reader lists of a history with many chains.
+@Tag("backup")
 class LongHistoryTest extends ModelScene {
   private void saveChains(int count, ModelMachine... machines) throws IOException {
     for (int chain = 0; chain < count; chain++) {

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What only a head could tell is not taken to be fine once that head is lost.
+@Tag("backup")
 class LostHeadTest extends ModelScene {
   private void loseHead() {
     site.store.delete("prod/a/head");

@@ -14,11 +14,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What `points --max-age` and a restore make of what heads say.
+@Tag("backup")
 class MonitoringTest extends ModelScene {
   private static void raise(ModelMachine machine, Alarm.Kind kind) {
     machine.publish(machine.head.orElseThrow().withAlarms(kind, List.of("it is " + kind.word())));

@@ -6,9 +6,11 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Answer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Users and leases come from the run that is nearest before a point, whichever machine ran last.
+@Tag("backup")
 class PausedMachineTest extends ModelScene {
   private static final String AFTERWARDS = "without fired";
 

@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A pin of 12 days, beside daily backups that are kept for two.
+@Tag("backup")
 class PinExpiryTest extends ModelScene {
   private static final int LIFE_DAYS = 12;
   private static final Duration YEAR = Duration.ofDays(365);

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How far back any moment can be restored, and what a time before that gives.
+@Tag("backup")
 class ReachTest extends ModelScene {
   private final List<Moment.AtTime> times = new ArrayList<>();
 

@@ -18,7 +18,6 @@ import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -41,6 +40,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// refusal is not checked after a wrong clock, or if lost files caused the refusal. Without the
 /// identity, the third promise is not checked if `@latest` is refused, because only the encrypted
 /// rows may show that.
+@Tag("backup")
 class RepositoryModelPropertyTest {
   private static final int MAX_STEPS = 24;
   private static final int MAX_MACHINES = 4;
@@ -154,26 +155,26 @@ class RepositoryModelPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aShortListHasTheSegmentThatShowsHowFarClocksDiffer() throws IOException {
     play(new Random(241368747129846L), folder, Bases.FREQUENT);
     play(new Random(171890488720275L), folder, Bases.FREQUENT);
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aTimeIsRefusedIfClocksDifferedWhenAnOldChainLastComparedThem() throws IOException {
     play(new Random(134120762704004L), folder, Bases.FREQUENT);
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aNamedHistoryWithoutItsRecordTellsOfALaterOne() throws IOException {
     play(new Random(74057534284172L), folder);
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void bothListsIgnoreASegmentThatIsDatedBeforeItsBase() throws IOException {
     play(new Random(247597751769647L), folder, Bases.FREQUENT);
   }

@@ -3,24 +3,22 @@ package io.fireweed.archive.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Edit;
-import io.fireweed.fixtures.MutantLoader;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.MutantSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongFunction;
-import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The model can see: it fails without each safeguard, and not with all of them.
+@Tag("backup")
 class RepositoryMutantsTest {
   private static final String BROKEN_PROMISE = "a broken promise";
-  private static final long FIRST_SEED = 20261120;
-  private static final int MOST_SEEDS = 500;
+  private static final MutantSearch SEARCH = new MutantSearch(Play.class, "archive", 500);
 
   /// Plays a seed. It gives the failure, or an empty text.
   public static final class Play implements LongFunction<String> {
@@ -40,24 +38,17 @@ class RepositoryMutantsTest {
     }
   }
 
-  private static Optional<String> findFailure(List<Edit> edits) throws Exception {
-    return LongStream.range(FIRST_SEED, FIRST_SEED + MOST_SEEDS)
-        .mapToObj(MutantLoader.load(Play.class, "archive", edits))
-        .filter(told -> !told.isEmpty())
-        .findFirst();
-  }
-
   @ParameterizedTest
   @EnumSource
-  @Slow
+  @Tag("release")
   void eachMutantIsCaught(RepositoryMutant mutant) throws Exception {
-    assertThat(findFailure(mutant.edits())).get().asString().startsWith(BROKEN_PROMISE);
+    assertThat(SEARCH.findFailure(mutant.edits())).get().asString().startsWith(BROKEN_PROMISE);
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void theRealCodeLoadedTheSameWayPassesTheSameSeeds() throws Exception {
-    assertThat(findFailure(List.of())).isEmpty();
+    assertThat(SEARCH.findFailure(List.of())).isEmpty();
   }
 
   @Test

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three agents start together, so none sees the backups of another, and their first bases have no
 /// revision in common: `a` has 182, `b` 196 and `c` 218.
+@Tag("backup")
 class SimultaneousStartsTest {
   @TempDir Path folder;
   private ModelSite site;

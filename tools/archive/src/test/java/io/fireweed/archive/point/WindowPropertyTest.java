@@ -13,7 +13,6 @@ import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.retention.Retirement;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,12 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `keep.within`, judged by the true time at which each backup was made.
-@Slow
+@Tag("backup")
+@Tag("release")
 class WindowPropertyTest extends ModelScene {
   private static final Duration DAY = Duration.ofDays(1);
   private static final Duration HALF_A_DAY = Duration.ofHours(12);

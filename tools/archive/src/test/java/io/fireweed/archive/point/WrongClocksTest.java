@@ -6,11 +6,13 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.health.Overview;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A time is answered only where the clocks that are known to differ give one answer.
+@Tag("backup")
 class WrongClocksTest extends ModelScene {
   private ModelMachine behind(Duration lag) {
     ModelMachine b = site.machine("b", prod);

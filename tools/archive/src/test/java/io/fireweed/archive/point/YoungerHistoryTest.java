@@ -9,12 +9,14 @@ import io.fireweed.archive.point.choose.ResolvedPoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A point that only one of two contradicting histories holds is whole if that is the older one.
+@Tag("backup")
 class YoungerHistoryTest extends ModelScene {
   private static final Moment FAR = new Moment.AtRevision(7);
 

@@ -44,9 +44,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Retention goes by names and digests, so the objects here are a few bytes each.
+@Tag("backup")
 class ExpiryPropertyTest {
   private static final String HISTORY = "0123456789abcdef";
   private static final String PATH = "prod/a/" + HISTORY + "/";

@@ -32,10 +32,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two clusters with a common past, each compacted at will, against what their whole histories say.
+@Tag("backup")
 class AncestryPropertyTest {
   private final Disk disk = new LocalDisk();
   @TempDir Path folder;

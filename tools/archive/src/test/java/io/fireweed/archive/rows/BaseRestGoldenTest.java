@@ -9,9 +9,11 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.ProtoWriter;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The field `listed-member` of a base's label, which corrects the members in its db.
+@Tag("backup")
 class BaseRestGoldenTest {
   private static final ObjectName NAME =
       ObjectName.parse("base-000000000001-000000000004-1-0-00000000-" + "0".repeat(32) + ".zst")

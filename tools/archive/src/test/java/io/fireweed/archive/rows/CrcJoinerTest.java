@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.checksum.Crc32c;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class CrcJoinerTest {
   @Test
   void joinsAsTheAlgebraDoesAtLengthsOfEverySize() {

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// [KeyFilter] against the same tests of strings, for keys amid other bytes.
+@Tag("backup")
 class KeyFilterPropertyTest {
   @Test
   void aFilterSeesTheKeyAndNothingAroundIt() {

@@ -10,10 +10,12 @@ import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The field `written` of a head in format 1. If a later release computed its digests otherwise, it
 /// would take every cluster for another one after a hole.
+@Tag("backup")
 class LastWritesGoldenTest {
   private static final Head EMPTY = Head.begin("00000000000000aa", 1);
   private static final List<String> RECORDED =

@@ -12,9 +12,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The recorded label and cluster metadata of a segment of format 2.
+@Tag("backup")
 class LeaseChangesGoldenTest {
   private static final Bytes LABEL =
       Bytes.ofUtf8(

@@ -13,10 +13,12 @@ import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The fields `living` and `base-users` of a head in format 1. If a later release read or computed
 /// them otherwise, it would take every cluster for another one after a compaction.
+@Tag("backup")
 class LivingRowsGoldenTest {
   private static final String NAME =
       "base-000000000001-000000000004-1-0-00000000-" + "0".repeat(32) + ".zst";

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class NewestPlacesTest {
   @Test
   void answersAsAMapDoesWhileItGrowsAndAfterItWasCleared() {

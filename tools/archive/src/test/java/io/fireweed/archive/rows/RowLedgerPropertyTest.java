@@ -31,9 +31,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("backup")
 class RowLedgerPropertyTest {
   private static final Bytes LINK = Bytes.of(new byte[32]);
 

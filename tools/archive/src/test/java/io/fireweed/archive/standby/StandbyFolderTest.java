@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("backup")
 class StandbyFolderTest {
   static void main(String[] arguments) throws IOException {
     new StandbyFolder(Path.of(arguments[0]), "prod").occupy().close();

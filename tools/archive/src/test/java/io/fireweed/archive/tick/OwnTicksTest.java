@@ -18,9 +18,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One segment has replaced thousands of ticks, as with a long `backup.every` or heavy writes.
+@Tag("backup")
 class OwnTicksTest {
   private static final String HISTORY = "history";
   private static final int TICKS = 3000;

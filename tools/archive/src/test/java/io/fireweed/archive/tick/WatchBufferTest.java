@@ -21,9 +21,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("backup")
 class WatchBufferTest {
   private static final Instant BEGIN = Instant.parse("2026-12-01T00:00:00Z");
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -3,9 +3,11 @@ package io.fireweed.backup.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.StatusResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("backup")
 class ReportedSizesTest {
   @ParameterizedTest
   @CsvSource({

@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Pins the format of the file `users` in a work directory. A release that misread the file would
 /// raise a false alarm.
+@Tag("backup")
 class KeptUsersGoldenTest {
   private static final String BASE =
       "base-000000000001-000000000004-1-0-00000000-" + "0".repeat(32) + ".zst";

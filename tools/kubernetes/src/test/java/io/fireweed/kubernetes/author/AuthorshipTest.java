@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.value.PlainJson;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Writes that leave their author no field. A controller has written status since the earlier
 /// version.
+@Tag("undo")
 class AuthorshipTest {
   private static final String REPLICAS = "{\"f:spec\":{\"f:replicas\":{}}}";
   private static final String TAINTS = "{\"f:spec\":{\"f:taints\":{}}}";

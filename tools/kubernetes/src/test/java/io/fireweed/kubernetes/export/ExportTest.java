@@ -18,9 +18,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The cases that a fresh API server does not produce. JSON is written with `'` here.
+@Tag("undo")
 class ExportTest {
   private final SortedMap<Bytes, KeyValue> rows = new TreeMap<>();
   private final List<String> manifests = new ArrayList<>();

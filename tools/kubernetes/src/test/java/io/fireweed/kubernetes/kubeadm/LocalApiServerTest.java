@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("undo")
 class LocalApiServerTest {
   private static final String ETCD = "https://192.0.2.1:2379";
   private static final String SERVERS = "--etcd-servers=https://192.0.2.2:2379," + ETCD;

@@ -6,10 +6,12 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("undo")
 class OwnershipTest {
   static Stream<Bytes> owned() {
     ProtoWriter metadata =

@@ -18,10 +18,12 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The model is a flat table of independent settings, each a number or absent. An object is such a
 /// table in the shape of a Deployment, with maps, lists with keys, a set and a list without keys.
+@Tag("undo")
 class ObjectEditPropertyTest {
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
   private static final List<String> SETTINGS =

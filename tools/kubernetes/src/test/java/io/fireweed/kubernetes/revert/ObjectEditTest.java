@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.kubernetes.value.JsonText;
 import io.fireweed.kubernetes.value.Node;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("undo")
 class ObjectEditTest {
   private static final String KEYS =
       "{'manager':'kubectl','fieldsV1':{'f:spec':{'f:steps':{'k:{\\'name\\':\\'a\\'}':{}}}}}";

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Metadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// `OutdatedObjectsIT` has the objects that a real control plane makes.
+@Tag("undo")
 class AutomaticObjectsTest {
   /// As a Job, each object has ended at midnight, and has a TTL of a minute.
   private static final String OBJECT =

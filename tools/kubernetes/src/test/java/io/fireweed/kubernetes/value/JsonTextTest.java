@@ -2,8 +2,10 @@ package io.fireweed.kubernetes.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("undo")
 class JsonTextTest {
   @Test
   void whatATerminalWouldNotShowIsEscaped() {

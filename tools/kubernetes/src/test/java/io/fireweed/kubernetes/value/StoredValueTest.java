@@ -10,11 +10,13 @@ import io.fireweed.kubernetes.value.StoredValue.Secrets;
 import io.fireweed.kubernetes.value.StoredValue.Undecodable;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("undo")
 class StoredValueTest {
   private static final Bytes KEY = Bytes.ofUtf8("/registry/things/shop/one");
   private static final Bytes SECRET_KEY = Bytes.ofUtf8("/registry/secrets/shop/till");

@@ -3,8 +3,10 @@ package io.fireweed.kubernetes.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("undo")
 class YamlTest {
   @Test
   void aTextIsQuotedWhereItWouldReadAsSomethingElse() {

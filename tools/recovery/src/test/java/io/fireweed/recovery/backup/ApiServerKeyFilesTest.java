@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("recovery")
 class ApiServerKeyFilesTest {
   private static final String ETCD = "http://192.0.2.1:2379";
   private static final String CLUSTER = "cluster:\n  name: prod\n  endpoints: " + ETCD + "\n";

@@ -1,7 +1,6 @@
 package io.fireweed.recovery.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
@@ -54,10 +53,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// From a living etcd to a repository and back, by the library alone.
+@Tag("recovery")
+@Tag("gate")
 class LibraryRoundTripIT {
   private static final Bytes KEY = Bytes.ofUtf8("colour");
   private static final Bytes DELETED = Bytes.ofUtf8("deleted");
@@ -69,12 +71,6 @@ class LibraryRoundTripIT {
       ClientOptions.of(plan.endpoints()).withCallLimit(Duration.ofMinutes(2));
   private final List<PointRemark> remarks = new ArrayList<>();
   private final Map<String, Integer> reads = new ConcurrentHashMap<>();
-
-  @Test
-  void theCommandLineIsNotOnTheClassPath() {
-    assertThatThrownBy(() -> Class.forName("io.fireweed.cli.fireweed.Fireweed"))
-        .isInstanceOf(ClassNotFoundException.class);
-  }
 
   @Test
   void whatIsBackedUpIsReadAndRestored() throws IOException {

@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Where `--force-new-cluster` is found before etcd starts.
+@Tag("recovery")
 class ForceFlagTest {
   /// Debian's unit in the form of `systemctl show`. It is written by hand, not recorded.
   private static final String SHOWN =

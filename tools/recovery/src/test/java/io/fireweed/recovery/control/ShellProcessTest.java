@@ -24,10 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A start command that runs an etcd on another directory, which may be a second etcd.
+@Tag("recovery")
 class ShellProcessTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

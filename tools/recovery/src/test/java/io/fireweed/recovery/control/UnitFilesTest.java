@@ -2,17 +2,18 @@ package io.fireweed.recovery.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which files a unit needs, by what `systemctl show` prints.
+@Tag("recovery")
 class UnitFilesTest {
   private static final String SCRIPT = "#!/bin/sh\n";
 
@@ -62,7 +63,7 @@ class UnitFilesTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void scriptsOfPackagesAreLeftOutAndEnvironmentFilesAreNot() throws IOException {
     for (String name : List.of("own", "of-dpkg", "of-rpm")) {
       write(name, SCRIPT);

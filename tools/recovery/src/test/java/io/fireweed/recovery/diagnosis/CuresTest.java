@@ -10,10 +10,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The commands of a cure differ between machines, kubeadm and pods. Voters are written as in
 /// [TriageTest].
+@Tag("recovery")
 class CuresTest {
   private static final String IN_POD = "kubectl exec -n shop %s -c fireweed -- fireweed node ";
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// | `X` | is stopped | `e`, `d`, `o` | empty, damaged, outdated |
 /// | `-` | is silent | `f`, `n` | full, new |
 /// | | | `t`, `m` | too new for etcd, moved to this machine |
+@Tag("recovery")
 class TriageTest {
   @ParameterizedTest
   @CsvSource({

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("recovery")
 class InheritedOwnershipTest {
   public static void main(String[] arguments) throws IOException {
     Ownership.copy(new LocalDisk(), Path.of(arguments[0], "old"), Path.of(arguments[0], "new"));

@@ -24,9 +24,11 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("recovery")
 class LogEndsTest {
   private static final long SEGMENT_BYTES = 64_000;
   private static final InstantSource AN_HOUR_LATER =

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What cannot be read is named, and what is merely absent or unrelated is not.
+@Tag("recovery")
 class UnreadableSourcesTest {
   private final List<String> skipped = new ArrayList<>();
   private MemberDir place;

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Whether a directory holds writes that a target lacks, on plain values.
+@Tag("recovery")
 class WriteComparisonTest {
   private static final Gap RESTORED = new Gap(9, 100, "the cluster was restored from revision 9");
 

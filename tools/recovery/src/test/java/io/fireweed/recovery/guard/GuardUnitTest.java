@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A machine on which the package has installed and enabled the guard, and what undoes that.
+@Tag("recovery")
 class GuardUnitTest {
   private static final String UNIT = "lib/systemd/system/fireweed-guard.service";
   private static final String LINK = "etc/systemd/system/etcd.service.wants/fireweed-guard.service";

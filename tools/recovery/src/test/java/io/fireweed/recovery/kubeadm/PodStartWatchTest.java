@@ -8,8 +8,10 @@ import io.fireweed.recovery.kubeadm.PodStartWatch.Sign;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("recovery")
 class PodStartWatchTest {
   private final List<String> said = new ArrayList<>();
   private final PodStartWatch watch =

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Without the store, the head in the work directory is all that a machine knows of its backups.
+@Tag("recovery")
 class DamagedHeadTest {
   private final List<String> said = new ArrayList<>();
   private final Waiter waiter = new Waiter(Duration.ZERO, line -> said.add(line.text()));

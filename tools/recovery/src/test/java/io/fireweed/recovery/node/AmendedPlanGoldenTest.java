@@ -27,11 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Files that every later release must read: `n1` had taken the place of `m3` after the last
 /// backup, and recovered the cluster with `m2`. They are never written anew.
+@Tag("recovery")
 class AmendedPlanGoldenTest {
   @TempDir Path folder;
 

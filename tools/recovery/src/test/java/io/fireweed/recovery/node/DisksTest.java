@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What is remembered of a directory never outlasts a change that a command must see.
+@Tag("recovery")
 class DisksTest {
   private final ModelWorld world = new ModelWorld();
 

@@ -31,11 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The optional lines of a head, which every later release must read.
+@Tag("recovery")
 class HeadNotesGoldenTest {
   private static final Instant REMOVED_AT = Instant.ofEpochSecond(1_800_000_000);
   private static final String REMOVED = "https://10.0.0.3:2379";

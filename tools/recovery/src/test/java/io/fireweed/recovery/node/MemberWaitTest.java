@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `fireweed node wait` on machines with addresses of their own.
+@Tag("recovery")
 class MemberWaitTest {
   private final ModelWorld world = new ModelWorld();
 

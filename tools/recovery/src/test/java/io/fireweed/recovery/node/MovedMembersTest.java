@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Members that have moved since the last backup: cases that few seeds of [Relocations] reach.
 ///
 /// The hosts 1, 4 and 7 have the name `m1`; 2, 5 and 8 have `m2`; and 3, 6 and 9 have `m3`.
+@Tag("recovery")
 class MovedMembersTest {
   private static final String MAY_RUN = Code.OLD_CLUSTER_MAY_BE_RUNNING.tag();
 

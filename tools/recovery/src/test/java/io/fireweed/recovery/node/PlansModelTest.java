@@ -7,6 +7,7 @@ import io.fireweed.fixtures.TestTier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of a recovery, under a seeded model of machines, partitions and wrong settings.
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// The model has no users, ticks, spools or compactions, and corrects a mistyped directory that
 /// nothing would show. [PodNight] plays pods that decide by themselves. [Relocations] has no
 /// restores by hand, and [MovedMembersTest] holds the cases that few of its seeds reach.
+@Tag("recovery")
 class PlansModelTest {
   private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(80, 10_000));
 

@@ -3,23 +3,22 @@ package io.fireweed.recovery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Edit;
-import io.fireweed.fixtures.MutantLoader;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.MutantSearch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongFunction;
-import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The model can see: it fails without each safeguard, and not with all of them.
+@Tag("recovery")
 class PlansMutantsTest {
   private static final String BROKEN_PROMISE = "a broken promise";
-  private static final long FIRST_SEED = 20261120;
   private static final int MOST_SEEDS = 1_000;
 
   /// Plays a seed. It gives the failure, or an empty text.
@@ -53,21 +52,18 @@ class PlansMutantsTest {
 
   private static Optional<String> findFailure(Class<? extends Play> play, List<Edit> edits)
       throws Exception {
-    return LongStream.range(FIRST_SEED, FIRST_SEED + MOST_SEEDS)
-        .mapToObj(MutantLoader.load(play, "recovery", edits))
-        .filter(told -> !told.isEmpty())
-        .findFirst();
+    return new MutantSearch(play, "recovery", MOST_SEEDS).findFailure(edits);
   }
 
   @ParameterizedTest
   @EnumSource
-  @Slow
+  @Tag("release")
   void eachMutantIsCaught(PlansMutant mutant) throws Exception {
     assertThat(findFailure(Play.class, mutant.edits())).get().asString().startsWith(BROKEN_PROMISE);
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void theRealCodeLoadedTheSameWayPassesTheSameSeeds() throws Exception {
     assertThat(findFailure(Play.class, List.of())).isEmpty();
   }
@@ -77,7 +73,7 @@ class PlansMutantsTest {
     "settings.PlanRole, Optional<WalMetadata> onVolume) {, clusters that take writes",
     "pod.PlanConsent, hasBegun(Catalog catalog) throws IOException {, recovers unasked"
   })
-  @Slow
+  @Tag("release")
   void aPodThatFollowsWithoutConsentIsCaught(String type, String check, String promise)
       throws Exception {
     assertThat(findFailure(PlayPods.class, List.of(Edit.returning(type, check, "true"))))

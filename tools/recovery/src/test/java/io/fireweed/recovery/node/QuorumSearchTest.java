@@ -12,9 +12,11 @@ import io.fireweed.restore.plan.Address;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("recovery")
 class QuorumSearchTest {
   /// A network on which every call of the first attempts runs out of time.
   private static final class SlowNetwork implements Network {

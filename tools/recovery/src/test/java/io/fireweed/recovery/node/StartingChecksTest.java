@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What `fireweed node start` does if one of its checks cannot read its evidence.
+@Tag("recovery")
 class StartingChecksTest {
   private final ModelWorld world = new ModelWorld();
   private final List<String> said = new ArrayList<>();

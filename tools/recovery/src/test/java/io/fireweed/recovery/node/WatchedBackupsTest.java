@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a recovery makes of backups that go on while it waits.
+@Tag("recovery")
 class WatchedBackupsTest {
   private static final Duration RUN = Duration.ofSeconds(30);
 

@@ -9,9 +9,11 @@ import io.fireweed.restore.plan.Peer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("recovery")
 class ClusterFlawsTest {
   @ParameterizedTest
   @CsvSource({

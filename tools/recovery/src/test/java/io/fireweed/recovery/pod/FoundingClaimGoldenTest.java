@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("recovery")
 class FoundingClaimGoldenTest {
   private static final Instant NOON = Instant.parse("2026-12-31T12:00:00Z");
 

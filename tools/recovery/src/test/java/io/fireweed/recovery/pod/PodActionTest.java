@@ -11,10 +11,12 @@ import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("recovery")
 class PodActionTest {
   private static final List<PodFacts> ALL = all();
 

@@ -6,8 +6,10 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("recovery")
 class PodAlarmTest {
   private static final Finding JOINING = new Finding(Code.MEMBER_NOT_READY, "joining", "");
   private static final Finding NO_QUORUM = new Finding(Code.RECOVERY_NEEDED, "no quorum", "");

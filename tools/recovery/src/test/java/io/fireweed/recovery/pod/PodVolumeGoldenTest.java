@@ -37,12 +37,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The settings of a pod, and the files that it keeps on its volume.
+@Tag("recovery")
 class PodVolumeGoldenTest {
   private static final Disk DISK = new LocalDisk();
   private static final String PODS = "pods: ['etcd-0=https://etcd-0.etcd:2380']";

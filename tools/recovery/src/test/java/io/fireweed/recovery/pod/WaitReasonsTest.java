@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a pod tells its operator while it waits.
+@Tag("recovery")
 class WaitReasonsTest {
   private final List<String> log = new ArrayList<>();
   private long nanos;

@@ -14,8 +14,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("recovery")
 class MemberRoundTest {
   private static final ClientOptions OPTIONS = ClientOptions.of("http://m1:2379", "http://m2:2379");
 

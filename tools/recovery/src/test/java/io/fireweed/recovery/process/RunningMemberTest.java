@@ -6,10 +6,12 @@ import io.fireweed.format.datadir.MemberDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("recovery")
 class RunningMemberTest {
   private static final int CLIENT_COUNT = 3;
 

@@ -13,9 +13,11 @@ import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("recovery")
 class DirectoryCheckTest {
   @Test
   void aDirectoryThatWasDeletedUnderItsMemberIsNoWrongSetting(@TempDir Path folder)

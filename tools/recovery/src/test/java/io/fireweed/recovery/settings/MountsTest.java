@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.host.MountTable;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which mounts of a container are disks of its machine.
+@Tag("recovery")
 class MountsTest {
   private static final MountTable POD =
       new MountTable(

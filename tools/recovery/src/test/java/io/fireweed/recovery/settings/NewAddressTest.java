@@ -10,9 +10,11 @@ import io.fireweed.restore.plan.Peer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// This machine has every address of loopback, and none that is reserved for documentation.
+@Tag("recovery")
 class NewAddressTest {
   private static final String HERE = "http://127.0.0.1:2380";
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.restore.plan.Peer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("recovery")
 class UnlistedMembersTest {
   /// k0s advertises only 127.0.0.1.
   @ParameterizedTest

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which ids a restored cluster gets when nobody gives a token.
+@Tag("restore")
 class ContentTokenTest {
   private static final String MEMBERS = "m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380";
 

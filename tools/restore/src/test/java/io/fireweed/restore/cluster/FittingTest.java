@@ -18,10 +18,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A db of 3.7 with an alarm, restored for other releases.
+@Tag("restore")
 class FittingTest {
   private final Disk disk = new LocalDisk();
 

@@ -17,12 +17,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster is restored on the addresses of the lost one, and a forgotten machine starts its old
 /// directory beside it. That member has the longest log of all.
+@Tag("restore")
+@Tag("gate")
 class OldMemberIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -17,12 +17,15 @@ import io.fireweed.format.wal.WalMetadata;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Peer URLs as people write them: ids equal those that the restore tool of a real etcd computes,
 /// or both refuse in the same words.
+@Tag("restore")
+@Tag("gate")
 class PeerUrlParityIT {
   /// No name in these texts has to be looked up: both places hold the same text.
   private static final HostNames NOBODY = host -> Optional.empty();

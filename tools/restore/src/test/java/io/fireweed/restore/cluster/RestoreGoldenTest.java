@@ -23,12 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Restored directories against those that the restore tools of four releases made.
+@Tag("restore")
 class RestoreGoldenTest {
   private static final String WAL = "0000000000000000-0000000000000000.wal";
   private static final String SNAP = "0000000000000001-0000000000000003.snap";

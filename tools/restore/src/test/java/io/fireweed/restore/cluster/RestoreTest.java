@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a restore refuses, proves, and leaves behind.
+@Tag("restore")
 class RestoreTest {
   private static final int IMAGE_BYTES = 32_768;
 

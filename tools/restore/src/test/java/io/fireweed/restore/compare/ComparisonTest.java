@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The point is revision 20 of cluster 1 in the history `own`, with auth revision 3, from second
 /// 100. It has replaced the history `undone`, and its repository also has backups of cluster 2.
+@Tag("restore")
 class ComparisonTest {
   @TempDir Path scratch;
 

@@ -14,10 +14,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("restore")
 class PolicyTest {
   private static final Path ROOT = Path.of(System.getProperty("fireweed.root", ""));
   private static final Lack LACK = new Lack(7, "it has revision 7", Advice.of("fetch it"));

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The backups of cluster 1 end with revision 20, two days after they began.
+@Tag("restore")
 class RestoreGraphTest {
   private static final ModelState END = new ModelState(1, 20, 0, 1, Duration.ofDays(2).toSeconds());
 

@@ -7,10 +7,12 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A db that somebody copied into a directory, beside a log that did not lead to it.
+@Tag("restore")
 class CopiedDbTest {
   @TempDir Path scratch;
 

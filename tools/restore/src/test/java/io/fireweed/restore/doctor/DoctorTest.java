@@ -36,11 +36,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("restore")
+@Tag("gate")
 class DoctorTest {
   private static final String WAL = "member/wal/0000000000000000-0000000000000000.wal";
   private static final MemberId OWNER = new MemberId(0x10e908d3ae25c30cL);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.EachRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Drills with real etcd, and what they find in a cluster that is not as its source.
+@Tag("restore")
+@Tag("gate")
 class DrillIT {
   private static final Duration HEALTH_LIMIT = Duration.ofMinutes(2);
 
@@ -88,8 +91,8 @@ class DrillIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
-  @Slow
+  @EachRelease
+  @Tag("release")
   void aClusterIsLostAndBroughtBack(String release) throws IOException {
     DrillReport report =
         drill(
@@ -116,7 +119,7 @@ class DrillIT {
     "v35-bump/db, 3.5",
     "v34-tombstone/db, 3.5"
   })
-  @Slow
+  @Tag("release")
   void aSnapshotOfTheUserIsServedByEtcd(String fixture, String release) throws IOException {
     Path etcd = EtcdPrograms.assume(release).etcd();
     Path source = Fixtures.copyFile(fixture, temporary.resolve("source.db"));
@@ -128,7 +131,7 @@ class DrillIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"v34-auth/db", "v35-auth/db", "v37-auth/db"})
-  @Slow
+  @Tag("release")
   void aSnapshotWithAuthenticationNeedsAPassword(String fixture) throws IOException {
     Path etcd = EtcdPrograms.assumeAny().getFirst().etcd();
     Path source = Fixtures.copyFile(fixture, temporary.resolve("source.db"));
@@ -139,7 +142,7 @@ class DrillIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDataDirectoryIsDrilledByItsDbUnlessItsLogGoesOn() throws IOException {
     Path directory = Fixtures.copyTree("v34-single", temporary.resolve("m1.etcd"));
     Path etcd = EtcdPrograms.assumeAny().getFirst().etcd();
@@ -179,7 +182,7 @@ class DrillIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @EachRelease
   void aClusterThatServesSomethingElseIsFoundOut(String release) throws IOException {
     EtcdProgram etcd = found(EtcdPrograms.assume(release).etcd());
     long started = System.nanoTime();

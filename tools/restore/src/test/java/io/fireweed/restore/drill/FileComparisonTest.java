@@ -20,9 +20,11 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every kind of difference, planted in a restored db, is found.
+@Tag("restore")
 class FileComparisonTest extends RehearsedTest {
   @Test
   void whatARestoreWritesIsEqual() throws IOException {

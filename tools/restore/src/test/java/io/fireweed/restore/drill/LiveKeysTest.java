@@ -20,10 +20,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every kind of difference in what a server sends back is found.
+@Tag("restore")
 class LiveKeysTest {
   @TempDir Path temporary;
   private Rehearsal rehearsal;

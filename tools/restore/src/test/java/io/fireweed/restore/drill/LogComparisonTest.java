@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every kind of difference, planted in a restored log, is found.
+@Tag("restore")
 class LogComparisonTest extends RehearsedTest {
   @Test
   void whatARestoreWritesIsEqual() throws IOException {

@@ -3,7 +3,6 @@ package io.fireweed.restore.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -20,11 +19,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Folders of snapshots under drawn layouts, spellings, zones, copies and side files, in which the
 /// names or the times of the files tell the true time.
+@Tag("restore")
 class FolderPropertyTest {
   private static final Duration DAY = Duration.ofDays(1);
 
@@ -93,11 +94,11 @@ class FolderPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void bothHoldForTheSnapshotsOfRealClusters() throws IOException {
     Map<String, byte[]> nights = Nights.ofRealEtcd(root);
     SeededRandom.check(
-        TestTier.rounds(200),
+        TestTier.rounds(20, 200),
         random -> {
           checkOneCluster(new Job(random, nights));
           checkTwoClusters(new Job(random, nights));

@@ -16,9 +16,11 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.folder.ClusterTraits.Relation;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class OldestKeysTest {
   private static final int KEY_COUNT = 3000;
 

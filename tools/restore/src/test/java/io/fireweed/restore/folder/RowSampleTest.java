@@ -14,9 +14,11 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.folder.RowSample.Overlap;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class RowSampleTest {
   @TempDir Path folder;
 

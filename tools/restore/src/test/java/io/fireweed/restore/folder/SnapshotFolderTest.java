@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the names, lengths and times of a listing say.
+@Tag("restore")
 class SnapshotFolderTest {
   private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
   private static final long WHOLE_BYTES = 32_800;

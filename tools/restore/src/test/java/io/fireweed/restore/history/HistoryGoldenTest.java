@@ -17,11 +17,13 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The history of v34-snapshot: puts, deletes, a transaction and a lease, compacted at 6, ending at
 /// revision 14.
+@Tag("restore")
 class HistoryGoldenTest {
   private final LocalDisk disk = new LocalDisk();
 

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("restore")
 class RecentChangesTest {
   private static final long LIMIT = RecentChanges.MAX_REREAD_BYTES;
 

@@ -11,9 +11,11 @@ import io.fireweed.format.schema.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class StorageMigrationTest {
   private final StorageMigration migration = new StorageMigration(new LocalDisk());
 

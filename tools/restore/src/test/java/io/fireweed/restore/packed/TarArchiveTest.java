@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnsupportedException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,11 +19,13 @@ import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("restore")
 class TarArchiveTest {
   private static final Path PATH = Path.of("etcd.tar");
   private static final int BLOCK_BYTES = 512;
@@ -93,7 +94,7 @@ class TarArchiveTest {
   /// A stream that unpacks returns fewer bytes than were asked for.
   @ParameterizedTest
   @ValueSource(strings = {"gnu", "posix"})
-  @Slow
+  @Tag("release")
   void aSparseFileIsReadExactly(String format, @TempDir Path folder) throws IOException {
     String script =
         """

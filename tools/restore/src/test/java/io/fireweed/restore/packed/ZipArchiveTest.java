@@ -2,7 +2,6 @@ package io.fireweed.restore.packed;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnsupportedException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -10,14 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
+@Tag("release")
 class ZipArchiveTest {
   @TempDir Path folder;
 
   @Test
-  @Slow
   void anArchiveOfTooManyFilesIsRefusedBeforeAnyIsRead() throws IOException {
     Path path = folder.resolve("many.zip");
     try (ZipOutputStream zip =

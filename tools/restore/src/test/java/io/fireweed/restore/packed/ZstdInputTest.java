@@ -12,9 +12,11 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Files that zstd 1.5 and pzstd packed, from words, zeros, chance and repetitions.
+@Tag("restore")
 class ZstdInputTest {
   private static final String SHA256 =
       "1913576c4840c0cf386c67c09449daee09fb649f86ee68d03fea44607472db72";

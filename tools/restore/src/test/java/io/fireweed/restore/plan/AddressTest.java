@@ -2,9 +2,11 @@ package io.fireweed.restore.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("restore")
 class AddressTest {
   @ParameterizedTest
   @CsvSource({

@@ -8,9 +8,11 @@ import io.fireweed.restore.salvage.LogPosition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("restore")
 class CandidateTest {
   @ParameterizedTest
   @CsvSource({"0, 1000", "900, 1000", "1500, 1500"})

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A plan with `--drop-stale-locks`, which every later release must read. `StaleLocksIT` has
 /// recorded it, and it is never written anew.
+@Tag("restore")
 class DroppedLocksGoldenTest {
   private static StaleLocks.Lock lock(int position) {
     return new StaleLocks.Lock(Bytes.EMPTY, position, Revision.ZERO, StaleLocks.Fate.MOVED);

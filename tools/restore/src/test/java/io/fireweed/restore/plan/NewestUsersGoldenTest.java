@@ -15,6 +15,7 @@ import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A plan with `--users newest`, its restore record and the base that they name, which every later
 /// release must read. `EarlierUsersIT` has recorded them, and they are never written anew.
+@Tag("restore")
 class NewestUsersGoldenTest {
   @Test
   void thePlanAndTheRecordLeadToTheUsersOfTheBase(@TempDir Path folder) throws Exception {

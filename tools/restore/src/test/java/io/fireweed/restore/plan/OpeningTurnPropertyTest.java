@@ -23,11 +23,13 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three machines open a plan on a store without conditional writes. A seed orders their requests.
+@Tag("restore")
 class OpeningTurnPropertyTest {
   private static final int SEEDS = 40;
   private static final int MAX_REQUESTS = 10_000;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The fields of a plan with `--at` in format 1, which every later release must read.
+@Tag("restore")
 class RewindGoldenTest {
   private static final Label OLDEST = Plan.blank().with("at", "9");
 

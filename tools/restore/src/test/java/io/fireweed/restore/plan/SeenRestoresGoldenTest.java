@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The field `saw-restores` of a plan in format 1, which every later release must read.
+@Tag("restore")
 class SeenRestoresGoldenTest {
   private static final Instant RESTORED = Instant.ofEpochMilli(1_798_552_954_076L);
   private static final Label OLDEST =

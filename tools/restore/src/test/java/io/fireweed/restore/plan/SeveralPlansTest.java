@@ -16,10 +16,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An operator names one of several open plans.
+@Tag("restore")
 class SeveralPlansTest {
   private static final Instant NOW = Instant.parse("2026-05-01T03:00:00Z");
 

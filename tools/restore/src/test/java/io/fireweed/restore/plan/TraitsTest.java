@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.CorruptException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("restore")
 class TraitsTest {
   private static Traits read(long authRevision, String... users) {
     return Traits.of(

@@ -25,10 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// [Users] against the store that applies changes in a member.
+@Tag("restore")
+@Tag("gate")
 class UsersPropertyTest {
   private static final Users.Passwords BY_HASH =
       (earlier, later) -> !earlier.passwordHash().equals(later.passwordHash());

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Ordinary backups must never be reported, and damaged or removed files must never hide a loss.
 /// The test covers the other repository and the work directory, without ticks.
+@Tag("restore")
 class PointCheckPropertyTest {
   private static final int ROUNDS = TestTier.rounds(60, 3000);
   private static final List<Long> BUMPS = List.of(0L, 1L, 1000L, 1_000_000_000L);

@@ -7,9 +7,11 @@ import io.fireweed.format.raftlog.HardState;
 import io.fireweed.format.wal.RecordPlace;
 import io.fireweed.format.wal.WalRecord;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// From when on the voters after a change are the only ones who can have committed an entry.
+@Tag("restore")
 class ChangeWatchTest {
   private static final RecordPlace PLACE = new RecordPlace(Path.of("wal"), 0);
 

@@ -24,10 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real clusters whose directories tell less, or something else, than it seems.
+@Tag("restore")
 class CrashedClusterTest {
   private final Disk disk = new LocalDisk();
   private final Salvage salvage =

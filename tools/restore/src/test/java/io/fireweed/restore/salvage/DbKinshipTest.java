@@ -16,10 +16,13 @@ import io.fireweed.storage.apply.ApplyRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which dbs belong to which logs.
+@Tag("restore")
+@Tag("gate")
 class DbKinshipTest {
   @TempDir Path scratch;
 

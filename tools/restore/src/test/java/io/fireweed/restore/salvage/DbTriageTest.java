@@ -29,12 +29,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A db in a data directory whose rows etcd never writes is no state to start from.
+@Tag("restore")
+@Tag("gate")
 class DbTriageTest {
   private static final Bytes GARBAGE = Bytes.fromHex("ffffffffffffffff");
 

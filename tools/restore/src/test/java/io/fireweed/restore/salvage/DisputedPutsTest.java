@@ -26,11 +26,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Puts inside nested transactions while a NOSPACE alarm stands: newer patches refuse them, and the
 /// files do not name the patch.
+@Tag("restore")
 class DisputedPutsTest {
   private static final List<String> URLS = List.of("http://127.0.0.1:2380");
 

@@ -22,10 +22,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Member 1 of three was forced and kept its entry 4, of term 2. Member 2 is lost.
+@Tag("restore")
 class ForcedTailTest {
   private final LocalDisk disk = new LocalDisk();
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.restore.salvage.LogFragment.Run;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("restore")
 class LogChainTest {
   private static LogFragment piece(int member, long committed, Run... runs) {
     return new LogFragment(

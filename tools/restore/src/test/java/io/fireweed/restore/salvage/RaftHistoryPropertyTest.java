@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Plays raft naively, destroys members and stretches of logs, and asks whether the choice of log
 /// keeps every acknowledged entry and never mixes histories.
+@Tag("restore")
 class RaftHistoryPropertyTest {
   private record LogEntry(long term, int unique) {}
 

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -39,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// acknowledged must be in what salvage makes of any two of the directories.
 ///
 /// `-Drounds=N` for other than 5 kills of each release.
+@Tag("restore")
+@Tag("gate")
 class SalvageIT {
   private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(2, 20));
   private static final int ROUNDS_OF_A_CLUSTER = 10;
@@ -66,7 +68,7 @@ class SalvageIT {
   private int provenCount;
 
   @Test
-  @Slow
+  @Tag("release")
   void everyMajorityOfAKilledClusterOf34HoldsWhatWasAcknowledged() {
     killedUnderLoad(EtcdPrograms.assume("3.4"));
   }
@@ -82,7 +84,7 @@ class SalvageIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theTailOfAnIsolatedLeaderDoesNotComeBack() {
     EtcdPrograms programs = EtcdPrograms.assume("3.4");
     SeededRandom.check(1, random -> isolatedLeader(programs, random));

@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("restore")
 class SalvagePlanTest {
   private static final Electorate SINGLE = new Electorate.SingleVoter(1);
   private static final Electorate MINORITY = new Electorate.Minority(List.of(1L), List.of(2L, 3L));

@@ -39,9 +39,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class SalvageTest {
   private static final String WAL = "0000000000000000-0000000000000000.wal";
 

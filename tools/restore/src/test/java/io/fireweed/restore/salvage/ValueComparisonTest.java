@@ -30,12 +30,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One bit of a row is wrong in one of several dbs, and every page and row is sound. The members
 /// were restored from one snapshot, up to entry 3 and revision 14, and went on from there; their
 /// logs begin behind it.
+@Tag("restore")
+@Tag("gate")
 class ValueComparisonTest {
   private static final SnapshotPoint RESTORED = SnapshotPoint.of(3, 1);
   private static final String[] WRITTEN = {"fourth", "fifth"};

@@ -13,9 +13,11 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.salvage.Survivor.KnownVoters;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Who voted when, from the changes that a log holds.
+@Tag("restore")
 class VoterHistoryTest {
   private static final KnownVoters START = new KnownVoters(LogPosition.START, ConfState.EMPTY);
   private static final ConfState FOUNDERS = ConfState.ofVoters(List.of(1L, 2L, 3L));

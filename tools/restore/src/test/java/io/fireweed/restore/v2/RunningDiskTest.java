@@ -22,9 +22,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("restore")
 class RunningDiskTest {
   @Test
   void aSnapFileThatAppearsWhileTheLogIsReadIsNotListed(@TempDir Path folder) throws IOException {

@@ -6,8 +6,10 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.recovery.doctor.Readiness;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("operation")
 class InitCheckTest {
   private static final Readiness.Item UNSHARED =
       item(Readiness.State.FAILED, Code.REPOSITORY_NOT_SHARED);

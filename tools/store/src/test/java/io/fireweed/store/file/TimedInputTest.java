@@ -2,7 +2,6 @@ package io.fireweed.store.file;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.BulkInput;
 import io.fireweed.host.Waiting;
@@ -11,10 +10,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Slow
+@Tag("stores")
+@Tag("release")
 class TimedInputTest {
   private static final int SIZE_BYTES = 100;
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.RefusedException;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which addresses a request may follow. These tests only compare texts, and send nothing.
+@Tag("stores")
 class S3RedirectsTest {
   private static final URI ASKED = URI.create("https://etcd.s3.amazonaws.com/a%20b?uploads");
 

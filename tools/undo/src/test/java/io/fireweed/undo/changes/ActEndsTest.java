@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Whether a gap or unsaved writes may belong to an [Act].
+@Tag("undo")
 class ActEndsTest {
   private static final String NAMESPACE = "/registry/namespaces/shop";
   private static final String WEB = "/registry/deployments/shop/web";

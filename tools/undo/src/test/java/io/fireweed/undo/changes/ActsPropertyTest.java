@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The acts of seeded histories, in which several people work at once while controllers write.
+@Tag("undo")
 class ActsPropertyTest {
   private static final String CONTROLLER = "kube-controller-manager";
 

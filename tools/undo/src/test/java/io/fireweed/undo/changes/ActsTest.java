@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which writes make one [Act], on histories that are made for one case each.
+@Tag("undo")
 class ActsTest {
   private static final String WEB = "/registry/deployments/shop/web";
   private static final String API = "/registry/deployments/blog/api";

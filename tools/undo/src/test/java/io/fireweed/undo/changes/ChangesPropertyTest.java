@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// [Changes] against what a model knows, over seeded histories.
+@Tag("undo")
 class ChangesPropertyTest {
   @TempDir Path folder;
 

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which deletions [Changes] puts together, on histories that are made for one case each.
+@Tag("undo")
 class ChangesTest {
   private static final String SHOP = "/registry/namespaces/shop";
   private static final String WEB = "/registry/deployments/shop/web";

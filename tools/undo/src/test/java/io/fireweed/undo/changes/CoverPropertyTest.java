@@ -7,8 +7,10 @@ import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("undo")
 class CoverPropertyTest {
   @Test
   void itSelectsEveryKeyAndNamesFewExactly() {

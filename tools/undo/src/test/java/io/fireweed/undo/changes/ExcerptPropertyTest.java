@@ -38,10 +38,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Excerpts, pairs of them and the log of a key, against the whole db of each point.
+@Tag("undo")
 class ExcerptPropertyTest {
   private static final Bytes KEY = Bytes.ofUtf8("/a/0");
   private static final Excerpt ONE_KEY = Excerpt.stateOf(KeyFilter.of(List.of(KEY)));

@@ -7,9 +7,11 @@ import io.fireweed.fixtures.TestTier;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("undo")
 class LongTablePropertyTest {
   @Test
   void itIsAMapInMemoryAndInItsFile(@TempDir Path folder) {

@@ -12,10 +12,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A [ValueTable] against a map, with values that fill its memory and reach its files.
+@Tag("undo")
 class ValueTablePropertyTest {
   @TempDir Path folder;
 

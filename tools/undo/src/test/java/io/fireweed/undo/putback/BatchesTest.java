@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("undo")
 class BatchesTest {
   @Test
   void aTransactionHasAtMost128KeysAndAMebibyte() {

@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which keys of a point a preview gets.
+@Tag("undo")
 class NeededKeysTest {
   private static final String POD = "/team/one/pods/shop/web-1";
   private static final String OWNER = "/team/one/replicasets/shop/web";

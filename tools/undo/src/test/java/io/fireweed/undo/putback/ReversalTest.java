@@ -6,10 +6,12 @@ import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.Decryption;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A put-back has turned the size 2 into 1, and the object has changed since.
+@Tag("undo")
 class ReversalTest {
   @ParameterizedTest
   @CsvSource(

@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The cluster here is a formula for the time of a wave, on a clock of the test.
+@Tag("undo")
 class WavesTest {
   private long now;
   private final Waves waves = new Waves(8, () -> now, rest -> now += Math.max(0, rest.toNanos()));

@@ -32,10 +32,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every figure of [Usage] is that of a model, across compactions, bases, holes and ticks.
+@Tag("undo")
 class UsagePropertyTest {
   private static final UsageQuestion EVERYTHING =
       new UsageQuestion(

@@ -23,10 +23,12 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("formats")
 class SchemaCheckTest {
   static Stream<String> dbs() {
     return Fixtures.all().stream().map(Fixtures.Fixture::name).filter(name -> name.endsWith("db"));

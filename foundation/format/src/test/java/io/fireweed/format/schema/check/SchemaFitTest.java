@@ -12,8 +12,10 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.SampleDb;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class SchemaFitTest {
   private static final MemberId OLD = MemberId.findHex("10e908d3ae25c30c").orElseThrow();
   private static final MemberId NEW = MemberId.findHex("b71f75320dc06a6c").orElseThrow();

@@ -20,11 +20,13 @@ import io.fireweed.format.wire.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("formats")
 class HashGoldenTest {
   static Stream<String> dbs() {
     return Fixtures.all().stream()

@@ -18,9 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("formats")
+@Tag("gate")
 class HashKvIT {
   private static final Pattern NUMBER = Pattern.compile("\"(hash|compact_revision)\":(-?\\d+)");
 

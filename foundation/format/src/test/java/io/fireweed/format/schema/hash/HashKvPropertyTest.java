@@ -3,7 +3,6 @@ package io.fireweed.format.schema.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -12,8 +11,10 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("formats")
 class HashKvPropertyTest {
   private static final int ROUNDS = TestTier.rounds(40, 150);
 
@@ -66,7 +67,7 @@ class HashKvPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void keysOfOneHashAreToldApart() {
     assertThat(KeyHash.of(twin(1).segment(), 0, 16))
         .isEqualTo(KeyHash.of(twin(2).segment(), 0, 16));
@@ -80,7 +81,7 @@ class HashKvPropertyTest {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void partitionsThatAreFoldedManyTimesLoseNoKey() {
     SeededRandom.check(
         3,

@@ -17,9 +17,7 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.GateSample;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
@@ -40,12 +38,14 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recoveries of clusters that agents back up. Those go on running, as on real machines.
-@Slow
+@Tag("guards")
+@Tag("release")
 class AgentsIT extends Scenarios {
   private final List<RunningAgent> agents = new ArrayList<>();
 
@@ -120,14 +120,12 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void ticksAfterARestoreShowThatItIsNotTheNewestPoint() throws IOException {
     site.size = 1;
     begin(m1);
     Path restored = m1.home.resolve("restored");
-    m1.fireweed(
-            "restore @latest --members m1=" + m1.peerUrl + " --format 3.4 --output-dir " + restored)
-        .ends(0);
+    m1.fireweed("restore @latest --members m1=" + m1.peerUrl + " --output-dir " + restored).ends(0);
     long paid = ticked("paid");
     m1.wipe();
     stopAgents();
@@ -172,6 +170,7 @@ class AgentsIT extends Scenarios {
 
   /// As from an agent that was paused.
   @Test
+  @Tag("soak")
   void aTickThatComesAfterTheRecoveryIsToldByItsMachine() throws IOException {
     long paid = begin(m1);
     site.lose(m1, m2, m3);
@@ -374,7 +373,7 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void aRestoreThatLacksTheSpoolIsNotStarted() throws IOException {
     spoolWhileAway(m2);
     restoreDirectories("@latest", site.all());
@@ -692,6 +691,7 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void oldCopiesThatAreBehindTheTicksAreNotJoined() throws IOException {
     startCopiesThatAreBehindTheTicks();
     m1.node("join").ends(4, "they reach revision");
@@ -730,6 +730,7 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theFirstBackupOfOldCopiesThatHavePassedTheTicksContradictsThem() throws IOException {
     startCopiesThatAreBehindTheTicks();
     site.write("other");

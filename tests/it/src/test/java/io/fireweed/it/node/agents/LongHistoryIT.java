@@ -10,15 +10,16 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Recoveries that need a chain which their first list has skipped.
-@Slow
+@Tag("guards")
+@Tag("release")
 class LongHistoryIT extends Scenarios {
   /// Saves two more bases, and raises their serials as if two days of runs lay before each.
   private void saveLongChains() throws IOException {

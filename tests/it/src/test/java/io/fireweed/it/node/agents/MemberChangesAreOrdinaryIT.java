@@ -9,7 +9,6 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -23,16 +22,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members come, go and restart, and nobody is alarmed or refused for that.
-@Slow
+@Tag("guards")
+@Tag("release")
 class MemberChangesAreOrdinaryIT extends Scenarios {
   @Test
   void anAddedMemberIsNoChangeOfUsers() throws IOException {
-    site.all().forEach(box -> box.kind = Kind.GO_3_5);
+    site.all().forEach(box -> box.kind = Kind.GO_FROM_3_5);
     site.begin();
     Box m4 = site.add("m4");
     m1.ask(client ->

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -19,12 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// All agents begin their histories at the same moment, as after a rollout or a recovery.
-@Slow
+@Tag("guards")
+@Tag("release")
 class SimultaneousAgentsIT extends Scenarios {
   /// Leaves three bases with no revision in common, and a write that only the ticks after the
   /// oldest base hold.
@@ -34,8 +34,6 @@ class SimultaneousAgentsIT extends Scenarios {
   ///
   /// @return the revision of that write
   private long loseAllDisksBeforeTheFirstSegment() throws IOException {
-    Kind kind = EtcdPrograms.find("3.7").isPresent() ? Kind.GO_3_7 : site.kind;
-    site.all().forEach(box -> box.kind = kind);
     site.every = "1h";
     site.all().forEach(Box::start);
     long ticked;
@@ -102,8 +100,9 @@ class SimultaneousAgentsIT extends Scenarios {
   /// A restored cluster of 3.5 has no version until all members have answered, so only the earlier
   /// backups show that the auth revision may be asked for.
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_5", "GO_3_7"})
-  void aMemberThatStartsLateAfterARestoreCausesNoSecondSnapshot(Kind kind) throws IOException {
+  @ValueSource(strings = {"GO_FROM_3_5"})
+  void aMemberThatStartsLateAfterARestoreCausesNoSecondSnapshot(@Kind.Named Kind kind)
+      throws IOException {
     site.all().forEach(box -> box.kind = kind);
     site.begin();
     site.lose(m1, m2, m3);

@@ -12,7 +12,7 @@ import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Scenarios;
@@ -20,11 +20,14 @@ import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// An agent notices changed users between its runs. The next regular run is an hour away here.
-@Slow
+@Tag("guards")
+@Tag("release")
 class UserChangesIT extends Scenarios {
   private void begin(Kind kind) {
     site.size = 1;
@@ -67,6 +70,7 @@ class UserChangesIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @ReleaseCases({2, 6})
   void aDeletedUserStaysDeletedWhenTheDiskIsLost(Kind kind) throws IOException {
     begin(kind);
     asRoot("auth enable");
@@ -81,7 +85,7 @@ class UserChangesIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   void enablingAuthenticationIsAChangeToo(Kind kind) throws IOException {
     begin(kind);
     try (RunningAgent agent = startAgent()) {
@@ -91,6 +95,7 @@ class UserChangesIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @ReleaseCases(6)
   void agentsThatLookAtAnIdleClusterAddNothingToItsLog(Kind kind) throws IOException {
     begin(kind);
     site.backup();
@@ -121,7 +126,7 @@ class UserChangesIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   void aSecondChangeIsRecordedAndWaitsForTheNextRun(Kind kind) throws IOException {
     begin(kind);
     asRoot("auth enable");

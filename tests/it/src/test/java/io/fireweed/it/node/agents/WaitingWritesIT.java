@@ -2,15 +2,16 @@ package io.fireweed.it.node.agents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Agents with `backup.may-wait`.
-@Slow
+@Tag("guards")
+@Tag("release")
 class WaitingWritesIT extends Scenarios {
   @Test
   void waitingWritesAreSavedUnaskedAndSurviveTheLossOfTheirCluster() throws IOException {

@@ -2,7 +2,6 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -12,13 +11,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `etcdutl` has restored a snapshot with a bump and the old ids. Such a directory has the highest
 /// revision, and none of the writes since its snapshot.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class BumpedDisksIT extends Scenarios {
   private static final long BILLION = 1_000_000_000;
 
@@ -26,7 +27,7 @@ class BumpedDisksIT extends Scenarios {
 
   @BeforeEach
   void saveASnapshot() {
-    site.all().forEach(box -> box.kind = Kind.GO_3_5);
+    site.all().forEach(box -> box.kind = Kind.GO_FROM_3_5);
     site.begin();
     snapshot = site.folder.resolve("snapshot.db");
     Site.run(
@@ -86,6 +87,7 @@ class BumpedDisksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aStaleDiskDoesNotWinOverARestoredCluster() throws IOException {
     putAndStop("undone");
     site.acknowledged.remove("undone");
@@ -117,6 +119,7 @@ class BumpedDisksIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(longs = {1000, BILLION})
+  @Tag("soak")
   void aTrueDiskThatComesLateIsTold(long by) throws IOException {
     putAndStop("paid");
     bump(m1, by);
@@ -128,6 +131,7 @@ class BumpedDisksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aBumpDoesNotTakeBackTheUsersOfTheBackups() throws IOException {
     m1.addUser("hired");
     site.backup();

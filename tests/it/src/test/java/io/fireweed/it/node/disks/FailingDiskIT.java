@@ -11,7 +11,6 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.host.Progress;
 import io.fireweed.it.node.site.Box;
@@ -31,13 +30,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A db that changes on its disk while the machine waits for others never starts, and nor does one
 /// from a damaged base. A disk is written to only where that is needed.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class FailingDiskIT extends Scenarios {
   private static final String KEY = "about-to-be-damaged";
   private static final String USER = "user-in-danger";

@@ -2,17 +2,18 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Recoveries of clusters that were near their quota, or had reached it.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class FullClustersIT extends Scenarios {
   private static final String NEAR_QUOTA = "[db-near-quota]";
   private static final int QUOTA_BYTES = 1_000_000;

@@ -12,7 +12,6 @@ import io.fireweed.archive.object.StoredObject;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -25,10 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A large base is not read where a disk has its keys, and the db is the same as from the store.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class LargeDisksIT extends Scenarios {
   private static final String SPARED = "so their full snapshot is not needed";
 

@@ -7,7 +7,6 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
@@ -17,12 +16,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A member of a restored cluster has lost its db, and has kept its log.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class LostDbIT extends Scenarios {
   private void beginRecovered(int size) throws IOException {
     site.size = size;
@@ -74,6 +75,7 @@ class LostDbIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void afterARestoreByHandItHasTheBumpToo() throws IOException {
     site.size = 1;
     site.begin();

@@ -3,7 +3,6 @@ package io.fireweed.it.node.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.GateCases;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wal.LenientWal;
@@ -22,13 +21,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's etcd starts on a log that has lost entries: to `--force-new-cluster`, or to a hole. Its db
 /// may have kept their writes.
+@Tag("recovery")
+@Tag("gate")
 class LostEntriesIT extends Scenarios {
   private static final String LATE_DB = "--backend-batch-interval 1h";
 
@@ -61,7 +63,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   @GateCases(1)
   void aWriteThatOnlyTheDbOfAForcedMemberHasIsRecovered(Kind kind) throws IOException {
     site.all().forEach(box -> box.kind = kind);
@@ -74,7 +76,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void suchAMemberIsNotCalledDamaged() throws IOException {
     forceOverAnAppliedWrite();
     m1.start();
@@ -85,9 +87,11 @@ class LostEntriesIT extends Scenarios {
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 
+  /// The present releases keep that write in the log.
   @Test
-  @Slow
+  @Tag("release")
   void withoutThatDbTheWriteIsToldAsMissing() throws IOException {
+    anew(Kind.GO_3_4);
     forceOverAnAppliedWrite();
     Files.delete(m1.db());
     site.awaitStaleBackup();
@@ -107,7 +111,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLogWithAHoleIsNotStarted() throws IOException {
     site.size = 1;
     site.etcdFlags = LATE_DB;
@@ -124,7 +128,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDbThatHasPartedFromItsLogIsNotDroppedInSilence() throws IOException {
     site.size = 1;
     site.begin();
@@ -147,7 +151,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aWriteThatALaterLeaderHasReplacedDoesNotComeBack() throws IOException {
     site.begin();
     Box leader = site.dieWithUncommitted("never");
@@ -164,7 +168,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aWriteThatALaterLeaderHasKeptIsNotCalledReplaced() throws IOException {
     site.etcdFlags = LATE_DB;
     site.begin();
@@ -183,7 +187,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aForcedCloneDoesNotReplaceAnIdleClusterUnasked() throws IOException {
     site.begin();
     m1.noteCommitted();
@@ -203,14 +207,17 @@ class LostEntriesIT extends Scenarios {
 
     m1.node("recover").ends(4, Code.DATA_DIR_OF_OTHER_CLUSTER, "clone");
 
-    m1.node("recover --directory ignore").ends(0);
+    // From 3.5 on, the db has the address of the clone, which might be that of an added member.
+    String gone =
+        site.kind == Kind.GO_3_4 ? "" : " --lost " + clone.clientUrl.replace("http://", "");
+    m1.node("recover --directory ignore" + gone).ends(0);
     site.expectLost("staging|more");
     site.finish(others, 0);
     site.requireRecovered();
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void norDoesAForcedDiskThatABackupHasFoundApart() throws IOException {
     site.begin();
     m1.noteCommitted();
@@ -249,7 +256,7 @@ class LostEntriesIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
-  @Slow
+  @Tag("release")
   void aBackupComparesTheStoppedMemberOfItsMachine(int laterCount) {
     goOnWithoutTheFirst();
     IntStream.range(0, laterCount).forEach(i -> m3.put("other-" + i));
@@ -269,7 +276,7 @@ class LostEntriesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aStoppedMemberThatIsOnlyBehindIsNoAlarm() {
     site.begin();
     site.write("deleted-last");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.AuthRoleGetRequest;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Call;
@@ -17,11 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Patches of etcd differ in what they permit, and a log does not say which has written it.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class OlderPatchesIT extends Scenarios {
   private boolean etcdctl(String words) {
     return m1.etcdctl(words + " --user root:x").exitCode() == 0;

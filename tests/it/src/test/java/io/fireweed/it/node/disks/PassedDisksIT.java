@@ -3,8 +3,6 @@ package io.fireweed.it.node.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.fixtures.GateSample;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -19,13 +17,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Disks whose revision the backups or a bump have passed. That does not show their writes saved.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class PassedDisksIT extends Scenarios {
   private void beginAlone() {
     site.size = 1;
@@ -54,6 +54,7 @@ class PassedDisksIT extends Scenarios {
   /// The point has no row of the revisions that the copy has written otherwise.
   @ParameterizedTest
   @CsvSource({"own, 3", "own beat, 3", "tick beat, 0"})
+  @Tag("soak")
   void anOldCopyThatStaysBelowTheBackupsIsComparedWithTheirRows(String keys, int exitCode)
       throws IOException {
     beginAlone();
@@ -132,6 +133,7 @@ class PassedDisksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aJoinTellsOfLateWritesEvenIfItsMemberDoesNotStart() throws IOException {
     site.begin();
     site.write("paid");
@@ -146,6 +148,7 @@ class PassedDisksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRecoveryTellsOfItsLossesEvenIfItsMemberDoesNotStart() throws IOException {
     beginAlone();
     m1.wipe();
@@ -159,6 +162,7 @@ class PassedDisksIT extends Scenarios {
 
   /// If it was forced, it would tell the others that they were removed, and they would end.
   @Test
+  @Tag("soak")
   void aMemberThatWasReplacedIsNotStarted() {
     site.begin();
     site.all().forEach(Box::kill);
@@ -195,6 +199,7 @@ class PassedDisksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aJoinAfterARestoreCountsTheEndOfTheLog() throws IOException {
     site.begin();
     Box last = site.dieWithUncommitted("paid");
@@ -277,7 +282,7 @@ class PassedDisksIT extends Scenarios {
       String words =
           "snapshot restore %s --name %s --initial-cluster %s --initial-advertise-peer-urls %s --data-dir %s"
               .formatted(file, box.name, site.initialCluster(box), box.peerUrl, box.data);
-      site.kind.programs().etcdctl(List.of(words.split(" "))).requireSuccess();
+      box.etcdutl(words);
       box.start();
     }
     m1.header();
@@ -308,7 +313,7 @@ class PassedDisksIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void aLogThatWasMovedAsideWithoutItsDataDirectoryIsFound() throws IOException {
     m1.keepWalApart();
     beginAlone();

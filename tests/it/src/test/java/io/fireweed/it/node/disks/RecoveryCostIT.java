@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.DbSizes;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.node.site.Scenarios;
@@ -16,13 +15,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts the bytes that the recovery of one member writes and digests, which unlike its time are
 /// the same on every processor. The values compress so well that the stored objects hardly count.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class RecoveryCostIT extends Scenarios {
   private static final int KEYS = 4000;
   private static final int PUTS_A_TXN = 100;
@@ -119,7 +120,7 @@ class RecoveryCostIT extends Scenarios {
   }
 
   private String restore(String point) {
-    return "restore %s --format 3.4 --members data=%s --output-dir %s"
+    return "restore %s --members data=%s --output-dir %s"
         .formatted(point, m1.peerUrl, m1.data.getParent());
   }
 

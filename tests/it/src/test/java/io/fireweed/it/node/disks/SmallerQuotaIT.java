@@ -2,7 +2,6 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
@@ -10,13 +9,15 @@ import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster had etcd's default quota, and a member comes back with a smaller one. The old db has
 /// 15 MB, of which 8 MB are in use.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class SmallerQuotaIT extends Scenarios {
   private static final String VALUE = "v".repeat(100_000);
   private static final String ENOUGH = "--quota-backend-bytes=12000000";
@@ -76,6 +77,7 @@ class SmallerQuotaIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aMemberThatJoinsOverItsQuotaIsReported() {
     site.all().forEach(Box::start);
     fill();

@@ -1,15 +1,16 @@
 package io.fireweed.it.node.disks;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A disk whose revisions fit the backups or the cluster may still have other writes, or lack some.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class StaleDisksIT extends Scenarios {
   @Test
   void anOldCopyThatHasPassedAndCompactedTheBackupsIsUsedWithAWarning() throws IOException {
@@ -51,6 +52,7 @@ class StaleDisksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aLateDiskWithNewerUsersIsTold() throws IOException {
     site.begin();
     m1.addUser("hired");

@@ -10,7 +10,6 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
@@ -27,12 +26,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What survived counts first.
-@Slow
+@Tag("recovery")
+@Tag("release")
 public class SurvivorsIT extends Scenarios {
   @Test
   void theThirdHoldsWritesNewerThanTheBackup() throws IOException {
@@ -101,6 +102,7 @@ public class SurvivorsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anotherHistoryUnderTheSameIdsIsNotJoined() throws IOException {
     site.begin();
     Map<String, String> saved = Map.copyOf(site.acknowledged);
@@ -115,6 +117,7 @@ public class SurvivorsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void membersThatStartedEmptyDoNotOutvoteTheSurvivor() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -246,7 +249,6 @@ public class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aDiskOnWhichEtcdFoundNoClusterToJoinIsAsBlankAsBefore() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -262,7 +264,6 @@ public class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aMemberThatStartedBlankUnderItsOldIdIsReplacedByAJoin() throws IOException {
     site.begin();
     site.lose(m2);
@@ -291,6 +292,7 @@ public class SurvivorsIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void vanishedKeysAreNotExcusedBeside(Sign sign) throws IOException {
     site.size = sign == Sign.FORCED ? 3 : 1;
     site.begin();

@@ -2,7 +2,6 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -12,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// etcd 3.5 serves the v2 API to flannel, whose key is in no backup.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class V2KeysIT extends Scenarios {
   private static final String TAG = "[old-api-keys-not-saved]";
   private static final String NETWORK = "10.244.0.0/16";

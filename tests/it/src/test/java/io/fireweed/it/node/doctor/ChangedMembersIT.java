@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.MemberUpdateRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
@@ -13,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What `doctor` says after the member list was changed by hand. Each configuration names only its
 /// own member, as under kubeadm, so no endpoint gives a mistake away.
-@Slow
+@Tag("operation")
+@Tag("release")
 class ChangedMembersIT extends Scenarios {
   private static final String TWO_LEFT = "m2, m3 can still form a quorum";
   private static final String ALL_RIGHT = "found their settings right";
@@ -47,6 +48,7 @@ class ChangedMembersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theMembersThatAForcedOneHasLeftAreNamedUntilTooFewAreLeftForAQuorum() {
     forceTheFirst();
     m1.fireweed("doctor").ends(3, Code.FORCED_MEMBER, TWO_LEFT, "fireweed node join");
@@ -80,6 +82,7 @@ class ChangedMembersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theDayOfFailingBeginsWhenABackupSeesTheForcing() {
     site.backup(m1);
     forceTheFirst();

@@ -8,7 +8,6 @@ import io.fireweed.client.PeerPort;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PrintedHint;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
@@ -33,12 +32,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each situation ends with a healthy cluster and the right keys, by the printed commands alone.
-@Slow
+@Tag("operation")
+@Tag("release")
 class EmergenciesIT extends Scenarios {
   private Optional<Path> kit = Optional.empty();
 
@@ -136,6 +137,7 @@ class EmergenciesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aStartThatEtcdDoesNotSurviveEndsWithTheCure() throws IOException {
     beginWithBackupsEverywhere();
     m3.kill();
@@ -245,6 +247,7 @@ class EmergenciesIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
+  @Tag("soak")
   void aLostQuorumIsRecoveredWithTheKit(int asked) throws IOException {
     encrypt();
     beginWithBackupsEverywhere();
@@ -278,6 +281,7 @@ class EmergenciesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void disksThatNobodyHasSeenAreTriedBeforeTheRecovery() throws IOException {
     beginWithBackupsEverywhere();
     site.lose(m2, m3);
@@ -402,6 +406,7 @@ class EmergenciesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aClusterThatWasRolledBackIsReplaced() throws IOException {
     site.begin();
     site.all().forEach(site::backup);
@@ -584,6 +589,7 @@ class EmergenciesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRefusalHasTheStepsOfDoctor() {
     beginWithBackupsEverywhere();
     site.lose(m3);
@@ -650,6 +656,7 @@ class EmergenciesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aShareThatIsNotMountedGetsNoFirstBackup() throws IOException {
     beginWithBackupsEverywhere();
     Files.move(site.store(), site.folder.resolve("unmounted"));

@@ -2,7 +2,6 @@ package io.fireweed.it.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -13,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A recovery has left two of three members out. Each configuration names only its own member, as
 /// under kubeadm, so only the plan shows that the cluster is too small.
-@Slow
+@Tag("operation")
+@Tag("release")
 class MissingMembersIT extends Scenarios {
   private static final String ONE_OF_THREE = "the cluster has 1 of 3 members";
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.diagnosis.Diagnosis;
@@ -22,10 +21,12 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A repository that answers late is not a repository that cannot be read.
-@Slow
+@Tag("operation")
+@Tag("release")
 class SlowRepositoryIT extends Scenarios {
   private final CompletableFuture<String> waiting = new CompletableFuture<>();
 

@@ -1,15 +1,17 @@
 package io.fireweed.it.node.doctor;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Scenarios;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `doctor` compares the end of the backups with the cluster.
+@Tag("operation")
+@Tag("gate")
 class StoppedTimerIT extends Scenarios {
   @Test
-  @Slow
+  @Tag("release")
   void backupsThatHaveStoppedAreNotReadyOnceTheClusterGoesOn() {
     site.begin();
     site.all().forEach(site::backup);

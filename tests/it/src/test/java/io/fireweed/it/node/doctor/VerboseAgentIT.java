@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The agent is a process, because the log of calls is one for all that a process does.
-@Slow
+@Tag("operation")
+@Tag("release")
 class VerboseAgentIT extends Scenarios {
   @Test
   void theSettingLogsEachCallAndNoKeyOrValue() throws IOException {

@@ -2,7 +2,6 @@ package io.fireweed.it.node.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -11,10 +10,12 @@ import io.fireweed.it.node.site.Site;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A machine that has missed a recovery returns, and cannot decrypt the restore point.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class JoinWithoutKitIT extends Scenarios {
   @BeforeEach
   void beginEncrypted() {
@@ -39,6 +40,7 @@ class JoinWithoutKitIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void otherWritesBelowThePointAreStillALoss() {
     loseByOldCopies(() -> m1.put("paid"));
 

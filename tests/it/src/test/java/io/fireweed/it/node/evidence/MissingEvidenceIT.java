@@ -2,7 +2,6 @@ package io.fireweed.it.node.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
@@ -17,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What cannot be read, or is not in the backups yet, is not taken for agreement.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class MissingEvidenceIT extends Scenarios {
   @Test
   void aDirectoryOfAnotherClusterThatCannotBeReadIsNotTakenForEmpty() throws IOException {
@@ -109,6 +110,7 @@ class MissingEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theNewestPointTellsOfARecoveryThatWentBackUntilThatHasABackup() throws IOException {
     site.size = 1;
     site.begin();

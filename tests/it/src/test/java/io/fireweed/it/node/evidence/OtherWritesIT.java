@@ -12,8 +12,6 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.GateSample;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
@@ -43,15 +41,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A disk, a repository or a cluster has writes that the state which goes on lacks. That is never
 /// passed over with exit code 0.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class OtherWritesIT extends Scenarios {
   @Test
+  @Tag("soak")
   void aForcedMemberThatHasCompactedIsStillCompared() throws IOException {
     forceALaggingMember(box -> box.put("paid"));
     m1.compact();
@@ -71,6 +72,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDiskThatComesLateIsStillCompared() throws IOException {
     forceALaggingMember(box -> box.put("paid"));
     m2.wipe();
@@ -80,6 +82,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aJoinDoesNotBringDeletedKeysBack() {
     forceALaggingMember(box ->
         box.ask(
@@ -104,6 +107,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aJoinDoesNotPutOldCopiesOverTheOnlyDiskThatHasAll() {
     site.begin();
     site.all().forEach(Box::kill);
@@ -120,6 +124,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDiskThatIsBehindDoesNotVouchForAnOldCopyOfTheRepository() throws IOException {
     site.begin();
     site.backup(m3);
@@ -155,6 +160,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aClusterThatWasRestoredSinceTheLastBackupMayRunElsewhere() throws IOException {
     site.size = 1;
     site.begin();
@@ -177,6 +183,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aBackupWhoseClockIsAheadDoesNotHideARestore() throws IOException {
     site.size = 1;
     site.begin();
@@ -293,7 +300,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void equalUsersAreShownByTheReports() throws IOException {
     site.begin();
     m1.addUser("saved");
@@ -363,6 +370,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theWritesOfAClusterThatBridgedAnOutageAreNotDropped() throws IOException {
     site.begin();
     site.all().forEach(Box::kill);
@@ -382,6 +390,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDbWithoutItsLogIsComparedBeforeAJoin() {
     forceALaggingMember(box -> {
       box.put("paid");
@@ -412,6 +421,7 @@ class OtherWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aClusterThatWasRestoredFromTheOtherRepositoryMayRunElsewhere() throws IOException {
     site.size = 1;
     site.second = Optional.of("file:" + site.folder.resolve("far"));

@@ -2,17 +2,18 @@ package io.fireweed.it.node.evidence;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A recovered cluster is lost again, and the repository no longer has all that it had.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class SecondLossIT extends Scenarios {
   @BeforeEach
   void beginAlone() {

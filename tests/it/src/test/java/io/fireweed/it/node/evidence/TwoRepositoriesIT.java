@@ -2,8 +2,6 @@ package io.fireweed.it.node.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.GateSample;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
@@ -18,13 +16,15 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What only the repository that a command does not use knows of the cluster counts too.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class TwoRepositoriesIT extends Scenarios {
   private void begin() {
     site.size = 1;
@@ -51,6 +51,7 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theRepositoryThatIsBehindIsNotTakenUnasked() throws IOException {
     begin();
     site.write("paid");
@@ -210,7 +211,8 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
+  @Tag("soak")
   void usersThatOnlyTheOtherRepositoryHasAreMissed(Kind kind) throws IOException {
     m1.kind = kind;
     loseUsersThatOnlyTheSecondHas();
@@ -222,12 +224,11 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void aRestoreThatOnlyTheOtherRepositoryHasOutdatedIsNotTaken() throws IOException {
     begin();
     Path out = m1.home.resolve("out");
-    m1.fireweed("restore @latest --format 3.4 --members m1=" + m1.peerUrl + " --output-dir " + out)
-        .ends(0);
+    m1.fireweed("restore @latest --members m1=" + m1.peerUrl + " --output-dir " + out).ends(0);
     Site.run("cp", "-a", site.store() + "/.", site.folder.resolve("copy"));
     site.write("paid");
     site.backup();
@@ -241,6 +242,7 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aMachineThatComesAfterTheFirstBackupHearsOfTheOtherRepositoryToo() throws IOException {
     site.second = Optional.of("file:" + site.folder.resolve("far"));
     site.begin();
@@ -297,7 +299,7 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void aRunThatFailsDoesNotHideWhatThisMachineHasSavedElsewhere() throws IOException {
     begin();
     site.write("paid");
@@ -314,6 +316,7 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aSecondRepositoryThatCameAfterARecoveryIsAskedToo() throws IOException {
     site.size = 1;
     site.begin();
@@ -388,6 +391,7 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aReplacedClusterThatReachesOnlyTheOtherRepositoryKeepsClientsOut() throws IOException {
     begin();
     replaceByTheSecond();
@@ -499,6 +503,7 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void membersThatOnlyTheOtherHasSeenAreAskedAndAwaited() throws IOException {
     begin();
     growFromOne();

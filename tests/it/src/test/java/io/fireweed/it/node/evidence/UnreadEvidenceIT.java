@@ -2,8 +2,6 @@ package io.fireweed.it.node.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.GateSample;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
@@ -17,13 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Directories, plans and backups that a command does not build on, and that still tell something.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class UnreadEvidenceIT extends Scenarios {
   @ParameterizedTest
   @EnumSource(names = {"POINT", "BUILT"})
@@ -69,6 +69,7 @@ class UnreadEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aPlanThatGoesBackLearnsOfRemovedMembers() throws IOException {
     site.begin();
     for (Box box : List.of(m3, m2)) {
@@ -112,7 +113,7 @@ class UnreadEvidenceIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void aRebuiltMachineWithAMistypedNameDoesNotStartEmpty() throws IOException {
     site.size = 1;
     site.begin();
@@ -237,6 +238,7 @@ class UnreadEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRestoreFromACopyIsRecordedInTheConfiguredRepositoryToo() throws IOException {
     site.size = 1;
     site.begin();
@@ -264,7 +266,7 @@ class UnreadEvidenceIT extends Scenarios {
   }
 
   @Test
-  @GateSample
+  @Tag("sample")
   void aStandbyThatCannotBeReadIsAWarning() throws IOException {
     site.size = 1;
     site.begin();

@@ -6,7 +6,6 @@ import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -19,13 +18,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The cluster is no longer the one that the backups saw.
+@Tag("recovery")
+@Tag("gate")
 public class ChangesIT extends Scenarios {
   @Test
-  @Slow
+  @Tag("release")
   void aClusterThatWentBackInTimeKeepsItsWritesWithoutABackup() throws IOException {
     goBackInTime();
     site.write("since");
@@ -37,7 +38,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void whatWasUndoneDoesNotComeBackUnasked() throws IOException {
     String again = goBackInTime();
     site.lose(m1, m2, m3);
@@ -63,7 +64,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLearnersDiskCounts() throws IOException {
     site.begin();
     remove(m3);
@@ -98,7 +99,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void membersThatWereRemovedDoNotOutvoteTheOneThatIsLeft() throws IOException {
     site.begin();
     remove(m3);
@@ -114,7 +115,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMemberThatHasMovedComesBackAtItsNewAddress() throws IOException {
     site.begin();
     site.lose(m3);
@@ -133,7 +134,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anOldCopyOfTheRepositoryDoesNotCostTheDisksTheirWrites() throws IOException {
     loseAllButTheFirst();
     Path copy = site.folder.resolve("copy");
@@ -151,7 +152,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aDiskThatMissedAPlanIsToldInTheNext() throws IOException {
     site.begin();
     Map<String, String> saved = Map.copyOf(site.acknowledged);
@@ -168,7 +169,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aSurvivorDoesNotJoinMembersThatStartedEmpty() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -181,7 +182,7 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void clientsAreNotLetIntoAClusterThatWasReplaced() throws IOException {
     site.begin();
     site.all().forEach(Box::kill);
@@ -196,8 +197,9 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void membersThatARestoreOf34LeftInTheDbAreNoVoters() throws IOException {
+    anew(Kind.GO_3_4);
     Box gone = site.add("gone");
     restoreBy34(List.of(gone));
     loseAllButTheFirst();
@@ -206,8 +208,9 @@ public class ChangesIT extends Scenarios {
   }
 
   @Test
-  @Slow
-  void membersThatABaseListsTwiceAreBuiltOnce() {
+  @Tag("release")
+  void membersThatABaseListsTwiceAreBuiltOnce() throws IOException {
+    anew(Kind.GO_3_4);
     restoreBy34(site.all());
     site.all().forEach(Box::start);
     site.write("base");
@@ -217,8 +220,8 @@ public class ChangesIT extends Scenarios {
     site.requireRecovered();
   }
 
+  /// Only 3.4 keeps the old members' rows.
   private void restoreBy34(List<Box> from) {
-    Assumptions.assumeTrue(site.kind == Kind.GO_3_4, "only 3.4 keeps the old members' rows");
     from.forEach(Box::start);
     from.forEach(Box::header);
     Path file = site.folder.resolve("snapshot.db");

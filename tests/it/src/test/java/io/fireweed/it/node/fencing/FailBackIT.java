@@ -2,7 +2,7 @@ package io.fireweed.it.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -13,13 +13,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A name passes between machines. Only the one that had the member last can tell that it is
 /// stopped, and what its disk holds.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class FailBackIT extends Scenarios {
   @BeforeEach
   void withASecondMachineOfTheSameName() {
@@ -49,6 +51,7 @@ class FailBackIT extends Scenarios {
 
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  @ReleaseCases(1)
   void theFirstMachineWaitsForTheOneThatTookOver(boolean isSaved, boolean isWiped)
       throws IOException {
     m1.kill();
@@ -89,6 +92,7 @@ class FailBackIT extends Scenarios {
 
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  @ReleaseCases(2)
   void aMachineThatWasReplacedAtItsAddressDoesNotRecoverAlone(boolean isSaved, boolean isWiped)
       throws IOException {
     m1.kill();

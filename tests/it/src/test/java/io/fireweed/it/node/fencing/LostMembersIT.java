@@ -2,7 +2,6 @@ package io.fireweed.it.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -12,10 +11,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// No plan declares a member lost that runs.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class LostMembersIT extends Scenarios {
   /// Begins `fireweed recover` as on a machine that has no configuration.
   private Call recoverOnABlankMachine(String flags) {
@@ -25,6 +26,7 @@ class LostMembersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aMemberThatServesAloneAfterARecoveryIsNotLost() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();

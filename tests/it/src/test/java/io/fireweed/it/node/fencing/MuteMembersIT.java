@@ -7,7 +7,6 @@ import io.fireweed.client.PeerPort;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -17,11 +16,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's etcd answers no client after a start until it has had a quorum. It answers its peers.
+@Tag("recovery")
+@Tag("gate")
 class MuteMembersIT extends Scenarios {
   private TlsFiles peerTls = TlsFiles.system();
 
@@ -58,7 +60,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theOldClusterIsNotCalledWholeBesideIt() throws IOException {
     rollBackAllButTheFirst();
     List.of(m2, m3).forEach(Box::start);
@@ -89,7 +91,7 @@ class MuteMembersIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("soak")
   void aPeerPortWithTlsIsAskedWithTheCertificateOfClients(boolean hasOneAuthority)
       throws IOException {
     Authority authority = Authority.create(site.folder, "ca");
@@ -120,7 +122,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aRestartedSurvivorHoldsARestoreBack() {
     restoreBesideARestartedSurvivor();
 
@@ -131,7 +133,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aSecondRestoreIsNotStartedBesideARestartedSurvivorOfTheFirst() {
     site.begin();
     site.lose(m1, m2, m3);
@@ -143,8 +145,7 @@ class MuteMembersIT extends Scenarios {
     restart(m1);
     Path out = m2.home.resolve("out");
     m2.fireweed(
-            "restore @latest --format 3.4 --members %s --output-dir %s"
-                .formatted(site.initialCluster(m1), out))
+            "restore @latest --members %s --output-dir %s".formatted(site.initialCluster(m1), out))
         .ends(0);
     m2.putBack(out.resolve("m2"));
 
@@ -152,7 +153,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRestartedMemberWithLaterWritesHoldsAForcedOneBack() {
     site.begin();
     site.backup(m2);
@@ -168,7 +169,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRestartedSurvivorThatAPlanLeftOutIsToldOf() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -181,7 +182,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aStoppedClusterStartsOneMemberAfterTheOther() {
     site.begin();
     m3.kill();
@@ -194,7 +195,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMemberThatStartedEmptyHoldsNothingBack() {
     site.begin();
     m3.wipe();
@@ -208,7 +209,7 @@ class MuteMembersIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aFrozenMemberBesideALeaderNeedsNoWarning() {
     site.begin();
     m3.signal("STOP");

@@ -2,7 +2,6 @@ package io.fireweed.it.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -11,12 +10,14 @@ import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cluster has gone on at addresses that this machine's configuration does not list.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class OtherAddressesIT extends Scenarios {
   private void beginAlone() {
     site.size = 1;
@@ -29,6 +30,7 @@ class OtherAddressesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void noClusterIsFoundedBesideARestoredOneThatHasNoBackups() {
     beginAlone();
     m1.kill();
@@ -77,6 +79,7 @@ class OtherAddressesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void noClusterIsFoundedBesideThatOfAPlan() throws IOException {
     beginAlone();
     site.lose(m1);
@@ -91,6 +94,7 @@ class OtherAddressesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRestoredClusterIsNotStartedWhileAnOldMemberShowsLaterWrites() throws IOException {
     loseAllButTheFirst();
     restoreStopped("@latest", m2);

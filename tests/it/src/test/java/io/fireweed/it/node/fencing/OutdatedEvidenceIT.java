@@ -6,7 +6,6 @@ import io.fireweed.api.rpc.AuthRoleAddRequest;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -18,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What was true when it was written down is not believed once something shows otherwise.
-@Slow
+@Tag("recovery")
+@Tag("release")
 public class OutdatedEvidenceIT extends Scenarios {
   /// `m1` and `m2` report, give up waiting for `m3`, and are started without the guard.
   private void reportAndStartAgain() throws IOException {
@@ -64,6 +65,7 @@ public class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anOldCopyOfTheRepositoryIsNotTakenForIt() throws IOException {
     site.size = 1;
     site.begin();
@@ -90,7 +92,7 @@ public class OutdatedEvidenceIT extends Scenarios {
                 + site.repository
                 + "@latest --members m1="
                 + m1.peerUrl
-                + " --format 3.4 --output-dir "
+                + " --output-dir "
                 + restored)
         .ends(0);
     site.write("newer");
@@ -102,6 +104,7 @@ public class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void directoriesOfAnEarlierRestoreAreNotTheNewestPoint() throws IOException {
     startAnEarlierRestore();
     site.expectLost("newer");
@@ -112,6 +115,7 @@ public class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRehearsalOnACloneOfTheMachineDoesNotReplaceProduction() throws IOException {
     startAnEarlierRestore();
     String production = site.catalog().folders().getFirst().id();
@@ -125,6 +129,7 @@ public class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRehearsalDoesNotReplaceAClusterThatWentOnAfterIt() throws IOException {
     startAnEarlierRestore();
     String production = site.catalog().folders().getFirst().id();
@@ -154,8 +159,9 @@ public class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aJoinDoesNotDropChangesOfUsers() throws IOException {
-    site.all().forEach(box -> box.kind = Kind.GO_3_5);
+    site.all().forEach(box -> box.kind = Kind.GO_FROM_3_5);
     site.begin();
     m1.kill();
     // With the second entry, the log notes that the first is committed.

@@ -3,7 +3,6 @@ package io.fireweed.it.node.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -15,10 +14,12 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nothing is stopped while a quorum may live, and who was left out stays out.
-@Slow
+@Tag("recovery")
+@Tag("release")
 public class QuorumIT extends Scenarios {
   @Test
   void aLivingQuorumIsHealedInstead() throws IOException {
@@ -30,6 +31,14 @@ public class QuorumIT extends Scenarios {
     assertThat(site.plans().all()).isEmpty();
     m3.node("join").ends(0);
     site.requireOneCluster(site.all());
+  }
+
+  /// Otherwise the operator would correct the call, only to be refused again.
+  @Test
+  void aLivingQuorumIsNamedBeforeAMistakeInTheCall() {
+    site.begin();
+
+    m1.node("recover --lost nobody").ends(4, Code.CLUSTER_HAS_QUORUM, "nothing was touched");
   }
 
   @Test
@@ -58,6 +67,7 @@ public class QuorumIT extends Scenarios {
 
   /// On loopback the two are dead, which looks the same from `m1`.
   @Test
+  @Tag("soak")
   void aFreshReadOutweighsTheOperator() throws IOException {
     site.every = "2m";
     site.begin();

@@ -6,7 +6,7 @@ import io.fireweed.client.MemberMetrics;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -16,13 +16,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A member that refuses the login is not down: it has other users, so it is of another cluster.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class RefusedLoginIT extends Scenarios {
   private static final String LOGIN = ", user: saver, password: x";
 
@@ -63,13 +66,14 @@ class RefusedLoginIT extends Scenarios {
   @ParameterizedTest
   @CsvSource({
     "GO_3_4, user delete saver, true",
-    "GO_3_5, user delete saver, false",
+    "GO_FROM_3_5, user delete saver, false",
     "GO_3_4, auth enable, false",
-    "GO_3_5, auth enable, true",
+    "GO_FROM_3_5, auth enable, true",
     "GO_3_4, user revoke-role saver root, false",
     "GO_3_5, user revoke-role saver root, true"
   })
-  void theOtherSideOfASplitIsNoticed(Kind kind, String change, boolean isConfigured) {
+  @ReleaseCases(3)
+  void theOtherSideOfASplitIsNoticed(@Kind.Named Kind kind, String change, boolean isConfigured) {
     site.all().forEach(box -> box.kind = kind);
     beginWithUsers();
     if (!change.equals("auth enable")) {
@@ -122,6 +126,7 @@ class RefusedLoginIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRestoredClusterIsNotTakenBesideAnOriginWithOtherUsers() {
     site.size = 1;
     beginWithUsers();
@@ -216,6 +221,7 @@ class RefusedLoginIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @ReleaseCases({3, 6})
   void aMemberWithoutAQuorumTakesNoPasswordButTellsItsRevision(Kind kind) {
     site.all().forEach(box -> box.kind = kind);
     beginWithUsers();
@@ -244,7 +250,7 @@ class RefusedLoginIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   void aBackupHearsSuchAMemberBesideAForcedOne(Kind kind) {
     site.all().forEach(box -> box.kind = kind);
     beginWithUsers();

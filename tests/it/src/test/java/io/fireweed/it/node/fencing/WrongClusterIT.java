@@ -7,7 +7,6 @@ import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
@@ -24,12 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Neither silence nor another cluster is taken for an answer.
-@Slow
+@Tag("recovery")
+@Tag("release")
 public class WrongClusterIT extends Scenarios {
   /// Backs up `m1` as a cluster of one, which then grows to three without a backup.
   private void growUnseen() {
@@ -48,6 +49,7 @@ public class WrongClusterIT extends Scenarios {
 
   /// On loopback the two are dead for a while, which looks the same from `m1`.
   @Test
+  @Tag("soak")
   void aSilentAddressThatNoBackupSawCountsAsAlive() throws IOException {
     growUnseen();
     m1.wipe();
@@ -223,6 +225,7 @@ public class WrongClusterIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theWritesOfASideThatWasForcedAreNotPassedOverInSilence() throws IOException {
     forceTheFirst();
     site.all().forEach(Box::kill);
@@ -232,6 +235,7 @@ public class WrongClusterIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("soak")
   void aSurvivorDoesNotJoinAMemberThatWasForcedWhileItWasBehind(boolean hasCompacted)
       throws IOException {
     site.begin();
@@ -266,7 +270,7 @@ public class WrongClusterIT extends Scenarios {
                 + site.repository
                 + "@latest --members m2="
                 + m2.peerUrl
-                + " --format 3.4 --output-dir "
+                + " --output-dir "
                 + restored)
         .ends(0);
     Site.run("sh", "-c", "mv " + restored + "/m2* " + m2.data);
@@ -282,6 +286,7 @@ public class WrongClusterIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aNewerDirectoryBesideAnOldCopyIsNotPassedOver() throws IOException {
     site.begin();
     m1.kill();
@@ -303,6 +308,7 @@ public class WrongClusterIT extends Scenarios {
 
   /// A frozen member is as silent as one on a loaded machine, and may be a quorum by itself.
   @Test
+  @Tag("soak")
   void aSlowClusterOfOneIsNotStopped() throws IOException {
     startTheThirdEmpty();
     m3.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
@@ -360,6 +366,7 @@ public class WrongClusterIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void monitoringTellsOfAReplacedClusterThatIsStillBackedUp() throws IOException {
     site.begin();
     site.all().forEach(Box::kill);
@@ -456,6 +463,7 @@ public class WrongClusterIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aMachineThatWasRemovedIsToldItsFormerAddress() throws IOException {
     site.begin();
     site.backup(m3);
@@ -483,6 +491,7 @@ public class WrongClusterIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("soak")
   void aRestoreUnderTheOldTokenHidesNoLaterWriteOfADisk(boolean isJoin) throws IOException {
     site.begin();
     m3.put("paid");
@@ -491,7 +500,7 @@ public class WrongClusterIT extends Scenarios {
     site.lose(m1, m2);
     Path restored = site.folder.resolve("restored");
     m1.fireweed(
-            "restore @latest --format 3.4 --token etcd-cluster --members "
+            "restore @latest --token etcd-cluster --members "
                 + site.initialCluster(m1)
                 + " --output-dir "
                 + restored)

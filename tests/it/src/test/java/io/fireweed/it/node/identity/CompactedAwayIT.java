@@ -2,7 +2,6 @@ package io.fireweed.it.node.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -11,13 +10,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A wrong cluster passes the revision of the right one, and compacts. No row is left to compare.
-@Slow
+@Tag("guards")
+@Tag("release")
 class CompactedAwayIT extends Scenarios {
   private static final String KEYS_GONE = Code.CHECK_SKIPPED.tag("some of the newest keys");
 
@@ -80,6 +81,7 @@ class CompactedAwayIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void aRecoveryTellsOfTheTrueDisk(Load load) throws IOException {
     part(false, load);
     site.all().forEach(Box::kill);
@@ -94,6 +96,7 @@ class CompactedAwayIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void theTrueDiskIsNotOverwritten(Load load) {
     part(false, load);
 
@@ -110,6 +113,7 @@ class CompactedAwayIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aKeyWithTooManyVersionsBeginsANewHistory() {
     part(true, Load.HEARTBEAT);
 

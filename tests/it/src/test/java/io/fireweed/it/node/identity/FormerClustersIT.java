@@ -3,7 +3,6 @@ package io.fireweed.it.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -17,10 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// That a restore or a plan has once made a cluster does not make it the right one for ever.
-@Slow
+@Tag("guards")
+@Tag("release")
 class FormerClustersIT extends Scenarios {
   private void recoverAlone() throws IOException {
     site.size = 1;
@@ -48,12 +49,12 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aBackupDoesNotMakeAnOutdatedRestoreRight() throws IOException {
     site.size = 1;
     site.begin();
     Path out = m1.home.resolve("out");
-    m1.fireweed("restore @latest --format 3.4 --members m1=" + m1.peerUrl + " --output-dir " + out)
-        .ends(0);
+    m1.fireweed("restore @latest --members m1=" + m1.peerUrl + " --output-dir " + out).ends(0);
     site.write("paid");
     site.backup();
     m1.putBack(out.resolve("m1"));
@@ -110,9 +111,10 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anOldCopyThatLacksOnlyUsersIsNotTaken() {
     site.size = 1;
-    m1.kind = Kind.GO_3_5;
+    m1.kind = Kind.GO_FROM_3_5;
     site.begin();
     m1.addUser("first");
     m1.kill();
@@ -141,6 +143,7 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aPlanThatARestoreHasOvertakenDoesNotReplaceThatCluster() throws IOException {
     site.begin();
     site.lose(m1, m2, m3);
@@ -201,6 +204,7 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aSplitIsFoundWhereTheBackupsSawMembersThoughNoConfigurationListsThem() {
     site.begin();
     long first = m1.header().getMemberId();
@@ -225,9 +229,10 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anOldSnapshotThatEtcdutlHasBumpedPastTheBackupsIsNotTheirCluster() {
     site.size = 1;
-    m1.kind = Kind.GO_3_5;
+    m1.kind = Kind.GO_FROM_3_5;
     site.begin();
     Path snapshot = site.folder.resolve("snapshot.db");
     Site.run(
@@ -318,8 +323,7 @@ class FormerClustersIT extends Scenarios {
     m1.wipe();
     Path out = site.folder.resolve("out");
     m1.fireweed(
-            "restore @rev:2 --bump none --format 3.4 --members m1=%s --output-dir %s"
-                .formatted(m1.peerUrl, out))
+            "restore @rev:2 --bump none --members m1=%s --output-dir %s".formatted(m1.peerUrl, out))
         .ends(0);
     m1.putBack(out.resolve("m1"));
     m1.start();
@@ -423,6 +427,7 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theDiskOfARecordedRestoreIsNotBlamedOnTheRepository() throws IOException {
     site.size = 1;
     site.begin();
@@ -439,6 +444,7 @@ class FormerClustersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void monitoringIsNotContentUntilARecoveredClusterHasABackup() throws IOException {
     site.size = 1;
     site.every = "1h";
@@ -459,7 +465,7 @@ class FormerClustersIT extends Scenarios {
     m1.kill();
     m1.listed = Optional.of(List.of(m1));
     m2.fireweed(
-            "restore @rev:9 --members m2=%s --format 3.4 --output-dir %s"
+            "restore @rev:9 --members m2=%s --output-dir %s"
                 .formatted(m2.peerUrl, m2.home.resolve("out")))
         .ends(0);
     m2.putBack(m2.home.resolve("out/m2"));

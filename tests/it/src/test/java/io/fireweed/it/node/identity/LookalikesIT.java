@@ -7,7 +7,6 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
@@ -17,13 +16,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Old copies and clones whose last revision reads as that of the true cluster, because a client
 /// writes the same heartbeat to both, or because only users have changed.
-@Slow
+@Tag("guards")
+@Tag("release")
 class LookalikesIT extends Scenarios {
   private static void put(Box box, String key, String value) {
     box.ask(client -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8(value)));
@@ -140,6 +141,7 @@ class LookalikesIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"start", "join"})
+  @Tag("soak")
   void aDirectoryIsNotStartedInAClusterThatOnlyEndsAlike(String verb) {
     partBeforeAHeartbeat(() -> {});
     m1.node(verb + " --timeout 5s").ends(4, Code.DATA_DIR_HAS_MORE_WRITES, "fireweed salvage");
@@ -175,7 +177,7 @@ class LookalikesIT extends Scenarios {
     site.backup(m1);
     Path out = site.folder.resolve("out");
     m1.fireweed(
-            "restore %s@latest --members %s --format 3.4 --output-dir %s"
+            "restore %s@latest --members %s --output-dir %s"
                 .formatted(site.repository, site.initialCluster(m1), out))
         .ends(0);
     m1.deleteUser("fired");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -19,14 +19,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Old copies that lack a change of users, and have made as many other changes since, or more.
-@Slow
+@Tag("guards")
+@Tag("release")
 class OtherUsersIT extends Scenarios {
   private static final String TOLD = "changes of users or roles";
 
@@ -79,6 +81,7 @@ class OtherUsersIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  @Tag("soak")
   void aDeletionThatOneDiskHasIsTold(int hiredCount) throws IOException {
     part(
         () -> m1.deleteUser("fired"),
@@ -87,6 +90,7 @@ class OtherUsersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aPasswordThatOneDiskHasIsTold() throws IOException {
     part(() -> setPassword(m1, "true"), () -> setPassword(m2, "other"));
     requireTheTrueDiskTold();
@@ -136,11 +140,13 @@ class OtherUsersIT extends Scenarios {
   @ParameterizedTest
   @CsvSource({
     "GO_3_4, auth enable, put a b",
-    "GO_3_5, auth enable, put a b",
+    "GO_FROM_3_5, auth enable, put a b",
     "GO_3_4, user add alice:x, user add bob:x",
-    "GO_3_5, user add alice:x, user add bob:x"
+    "GO_FROM_3_5, user add alice:x, user add bob:x"
   })
-  void anOldCopyWithAsManyChangesIsNotTheSavedCluster(Kind kind, String saved, String instead) {
+  @ReleaseCases({1, 2, 3})
+  void anOldCopyWithAsManyChangesIsNotTheSavedCluster(
+      @Kind.Named Kind kind, String saved, String instead) {
     site.size = 1;
     site.etcdFlags = "--bcrypt-cost 4";
     site.clusterSettings = ", user: root, password: x";
@@ -208,11 +214,13 @@ class OtherUsersIT extends Scenarios {
   @ParameterizedTest
   @CsvSource({
     "GO_3_4, put a b",
-    "GO_3_5, put a b",
+    "GO_FROM_3_5, put a b",
     "GO_3_4, user add other:x",
-    "GO_3_5, user add other:x"
+    "GO_FROM_3_5, user add other:x"
   })
-  void aForcedMemberLacksTheUsersThatAnotherMachineHasSaved(Kind kind, String meanwhile) {
+  @ReleaseCases({1, 3, 4})
+  void aForcedMemberLacksTheUsersThatAnotherMachineHasSaved(
+      @Kind.Named Kind kind, String meanwhile) {
     site.all().forEach(box -> box.kind = kind);
     site.begin();
     m1.addUser("fired");
@@ -236,7 +244,8 @@ class OtherUsersIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
+  @Tag("soak")
   void copiesWithMoreChangesAreNotTakenOnAnyMachine(Kind kind) throws IOException {
     site.all().forEach(box -> box.kind = kind);
     part(this::fireAndSave, this::hireTwo);

@@ -3,7 +3,6 @@ package io.fireweed.it.node.identity;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
@@ -14,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a plan has replaced is not taken for the cluster that counts.
-@Slow
+@Tag("guards")
+@Tag("release")
 class ReplacedClusterIT extends Scenarios {
   @Test
   void whatAPlanHasUndoneIsNotTheNewestPoint() throws IOException {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -15,11 +14,13 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The cluster writes and compacts before its backups go on. They are encrypted, so a run cannot
 /// compare the cluster with the ticks that end in the gap.
-@Slow
+@Tag("guards")
+@Tag("release")
 class RevertedMachinesIT extends Scenarios {
   private static final String UNCOMPARED = "nothing was compared";
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
+import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every command gives the same answer to whether a cluster is the one that counts.
-@Slow
+@Tag("guards")
+@Tag("release")
 class SameAnswerIT extends Scenarios {
   private static void requireRefusedByAll(Box box, String words) {
     box.node("wait --timeout 1s").ends(6, words);
@@ -201,6 +203,7 @@ class SameAnswerIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void doctorComparesTheDirectoryOfAStoppedMember() {
     site.begin();
     List<Path> images = copiesOfTheOthers();
@@ -222,7 +225,7 @@ class SameAnswerIT extends Scenarios {
     site.size = 1;
     site.begin();
     m1.fireweed(
-            "restore @rev:5 --bump 2 --members %s --format 3.4 --output-dir %s"
+            "restore @rev:5 --bump 2 --members %s --output-dir %s"
                 .formatted(site.initialCluster(m1), site.folder.resolve("out")))
         .ends(0);
 
@@ -261,6 +264,7 @@ class SameAnswerIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRefusalOfAnOldCopyDoesNotEndWhenTheCommandIsRepeated() {
     site.size = 1;
     site.begin();
@@ -345,8 +349,10 @@ class SameAnswerIT extends Scenarios {
     return image;
   }
 
+  /// A voter of 3.7 does not get that far, but ends when it hears from the learner.
   @Test
-  void aLearnerShowsThatTheVoterIsAnOldCopy() {
+  void aLearnerShowsThatTheVoterIsAnOldCopy() throws IOException {
+    anew(Kind.GO_3_4);
     site.size = 1;
     site.begin();
     m1.etcdctl("member add m2 --learner --peer-urls " + m2.peerUrl).requireSuccess();

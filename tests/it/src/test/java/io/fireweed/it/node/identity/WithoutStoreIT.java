@@ -3,18 +3,19 @@ package io.fireweed.it.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A store that is away shows nothing in favour of a cluster.
-@Slow
+@Tag("guards")
+@Tag("release")
 class WithoutStoreIT extends Scenarios {
   private void beginAndUnmount() {
     site.size = 1;

@@ -6,7 +6,6 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.settings.KeepSettings;
@@ -19,11 +18,13 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three machines with the policy and the encryption of `init` live through ten days of a false
 /// clock, after six quiet ones. Each day a key is deleted that no full snapshot has.
-@Slow
+@Tag("operation")
+@Tag("soak")
 class LastWeekIT extends Scenarios {
   private static final int DAYS_BACK = 6;
   private static final int DAYS = 10;

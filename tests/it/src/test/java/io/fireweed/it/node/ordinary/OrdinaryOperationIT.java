@@ -3,7 +3,6 @@ package io.fireweed.it.node.ordinary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
@@ -15,20 +14,22 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.opentest4j.TestAbortedException;
 
 /// An operator who makes no mistake gets no false alarm, and needs no flag beyond the runbook's.
 ///
-/// One cluster goes through every [Event], in the order of a seed. `-Dordinary.members=GO_3_6` runs
-/// one release alone, and `-Dordinary.events=POWER_CUT,REHEARSAL` only those events.
-@Slow
+/// One cluster goes through every [Event], in the order of a seed. `-Dordinary.members=GO_NEXT`
+/// names its members, and `-Dordinary.events=POWER_CUT,REHEARSAL` only those events.
+@Tag("operation")
+@Tag("release")
+@Isolated
 class OrdinaryOperationIT {
   /// Above the size up to which every backup run compares all keys.
   private static final int LARGE_DB_MEBIBYTES = 34;
@@ -84,22 +85,25 @@ class OrdinaryOperationIT {
     }
   }
 
-  @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void allDisksAreLost() {
-    SeededRandom.check(1, random -> play(Kind.GO_3_5, 1, List.of(Event.ALL_DISKS_LOST), random));
+  /// A backup and a recovery with each older release.
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5", "GO_3_6"})
+  void allDisksAreLost(Kind kind) {
+    SeededRandom.check(1, random -> play(kind, 1, List.of(Event.ALL_DISKS_LOST), random));
   }
 
-  static Stream<Kind> releases() {
-    return Stream.of(System.getProperty("ordinary.members", "GO_3_5,OURS,GO_3_6,GO_3_7").split(","))
-        .map(Kind::valueOf);
+  static List<Kind> releases() {
+    String named = System.getProperty("ordinary.members");
+    return named == null
+        ? TestTier.cases(List.of(Kind.GO_FROM_3_5), List.of(Kind.OURS))
+        : List.of(Kind.valueOf(named));
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   void everythingHappensToOneCluster(Kind kind) {
     SeededRandom.check(
-        TestTier.rounds(1), random -> play(kind, LARGE_DB_MEBIBYTES, events(random), random));
+        TestTier.rounds(1, 1), random -> play(kind, LARGE_DB_MEBIBYTES, events(random), random));
   }
 
   private static List<Event> events(Random random) {

@@ -8,7 +8,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.MinioUsers;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
@@ -38,6 +38,7 @@ import java.util.Random;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,7 +46,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// all disks are destroyed, and the manual's commands bring back every write that was copied.
 ///
 /// On MinIO, the machines and the copier are two users, and the copier has the manual's policy.
-@Slow
+@Tag("operation")
+@Tag("release")
 class ProtectedCopyIT extends Scenarios {
   private static final Page GUIDE = Page.of("docs/backup/copy.md");
   private static final Page RUNBOOK = Page.of("docs/restore/from-the-copy.md");
@@ -82,6 +84,7 @@ class ProtectedCopyIT extends Scenarios {
     "MINIO, OVERWRITTEN",
     "MINIO, EMPTIED_CLUSTER"
   })
+  @ReleaseCases({2, 4})
   void theCopyOutlivesTheClusterAndItsRepository(Storage storage, Disaster disaster)
       throws Exception {
     try (StoreServer minio =

@@ -13,10 +13,12 @@ import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A plan whose steps `down` and `report` have format 2, which every later release must read.
 /// Releases up to 0.5.0 wrote them on machines with clients.
+@Tag("recovery")
 class BarrierGoldenTest {
   @Test
   void theReportsGiveThePointThatWasFixed() throws Exception {

@@ -3,7 +3,6 @@ package io.fireweed.it.node.plans;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.host.FireweedRelease;
 import io.fireweed.it.node.site.Box;
@@ -15,10 +14,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `clients:` during a recovery. A client is a file that is there while it runs, and each command
 /// adds a line to one diary.
+@Tag("recovery")
+@Tag("gate")
 class ClientsIT extends Scenarios {
   private void giveClients(Box... boxes) throws IOException {
     for (Box box : boxes) {
@@ -68,7 +70,7 @@ class ClientsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLateMachineHoldsThemBackUntilItIsLeftOutAndThenStopsItsOwn() throws IOException {
     giveClients(m1, m2, m3);
     site.begin();
@@ -88,7 +90,7 @@ class ClientsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theyStayStoppedWhileAnotherClusterServesAtAnEndpoint() throws IOException {
     giveClients(m1, m2);
     site.begin();
@@ -113,7 +115,7 @@ class ClientsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void stopAndStartGoInOrderAndTheGuardIsAsked() throws IOException {
     giveClients(m1, m2, m3);
     site.begin();

@@ -7,7 +7,6 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
@@ -41,11 +40,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A command inside this process dies at each change of the store and of its directories, and is
 /// called again. Each call gets one step further than those before it.
-@Slow
+@Tag("recovery")
+@Tag("release")
 public class DyingIT extends Scenarios {
   private static final int MAX_CALLS = 400;
 

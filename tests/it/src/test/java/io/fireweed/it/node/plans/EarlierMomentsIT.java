@@ -2,19 +2,20 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A plan with `--at` gives what a restore of that point gives. A revision alone does not name it.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class EarlierMomentsIT extends Scenarios {
   /// {@return a time at which the pin `good` was the newest point}
   private String beginWithRoot() {
@@ -49,6 +50,7 @@ class EarlierMomentsIT extends Scenarios {
     "GO_3_4, TIME, auth enable",
     "GO_3_5, TIME, user add later:x"
   })
+  @Tag("soak")
   void aPlanHasTheUsersOfItsMoment(Kind kind, String at, String change) {
     m1.kind = kind;
     String time = beginWithRoot();

@@ -6,7 +6,6 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
@@ -24,12 +23,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Going back to before a change of users: `app` gets a new password, and `bob` is deleted.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class EarlierUsersIT extends Scenarios {
   private static final String ROOT = " --user root:x";
   private static final String[] CHANGES = {"[users-differ]", "user bob was deleted", "user app "};
@@ -80,7 +81,7 @@ class EarlierUsersIT extends Scenarios {
   }
 
   private String restore(String members, String directory) {
-    return "restore %s@pin:good --members %s --format 3.5 --output-dir %s"
+    return "restore %s@pin:good --members %s --output-dir %s"
         .formatted(site.repository, members, site.folder.resolve(directory));
   }
 
@@ -96,7 +97,7 @@ class EarlierUsersIT extends Scenarios {
 
   @Test
   void everyWayBackAsksAndWritesNothing() throws IOException {
-    pinAndChangeUsers(Kind.GO_3_5, 1);
+    pinAndChangeUsers(Kind.GO_FROM_3_5, 1);
     for (String words :
         List.of(
             "recover --at pin:good",
@@ -119,8 +120,12 @@ class EarlierUsersIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @CsvSource({"GO_3_4, newest, app:new", "GO_3_5, newest, app:new", "GO_3_5, then, app:x bob:x"})
-  void aPlanGivesEveryMachineTheChosenUsers(Kind kind, String choice, String logins)
+  @CsvSource({
+    "GO_3_4, newest, app:new",
+    "GO_FROM_3_5, newest, app:new",
+    "GO_FROM_3_5, then, app:x bob:x"
+  })
+  void aPlanGivesEveryMachineTheChosenUsers(@Kind.Named Kind kind, String choice, String logins)
       throws IOException {
     pinAndChangeUsers(kind, 3);
     m1.fireweed("recover --at pin:good --users " + choice).ends(0, "users     those of");
@@ -137,7 +142,7 @@ class EarlierUsersIT extends Scenarios {
         .allMatch(record -> record.users().startsWith(choice))
         .isNotEmpty();
     Optional.ofNullable(System.getProperty("record"))
-        .filter(_ -> kind == Kind.GO_3_5 && choice.equals("newest"))
+        .filter(_ -> kind == Kind.GO_FROM_3_5 && choice.equals("newest"))
         .ifPresent(to -> Site.run("cp", "-r", site.store(), to));
     site.backup();
     site.backup(m2);
@@ -146,7 +151,7 @@ class EarlierUsersIT extends Scenarios {
 
   @Test
   void restoreAndExtractGiveTheNewestUsersAndAFileKeepsItsOwn() {
-    pinAndChangeUsers(Kind.GO_3_5, 1);
+    pinAndChangeUsers(Kind.GO_FROM_3_5, 1);
     String members = site.initialCluster(m1);
     m1.fireweed(extract("a.db") + " --users newest").ends(0);
     m1.fireweed(restore(members, "a") + " --users newest").ends(0, "those changes stay");
@@ -164,7 +169,7 @@ class EarlierUsersIT extends Scenarios {
 
   @Test
   void aPointFromBeforeAuthEnableDoesNotOpenTheCluster() {
-    beginWithUsers(Kind.GO_3_5, 1);
+    beginWithUsers(Kind.GO_FROM_3_5, 1);
     pin();
     m1.fireweed("recover --at pin:good --dry-run").ends(0);
     m1.etcdctl("auth enable").requireSuccess();
@@ -181,7 +186,7 @@ class EarlierUsersIT extends Scenarios {
   /// No backup shows whether the user was added before or after the revision.
   @Test
   void theNewestUsersLeaveNoDoubtAboutThoseOfThePoint() {
-    beginWithUsers(Kind.GO_3_5, 1);
+    beginWithUsers(Kind.GO_FROM_3_5, 1);
     site.backup();
     m1.put("/kept");
     String point = "rev:" + m1.header().getRevision();
@@ -202,8 +207,9 @@ class EarlierUsersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aChangeThatWasTakenBackRaisesNoQuestion() {
-    beginWithUsers(Kind.GO_3_5, 1);
+    beginWithUsers(Kind.GO_FROM_3_5, 1);
     pin();
     m1.addUser("guest");
     site.backup();
@@ -216,7 +222,7 @@ class EarlierUsersIT extends Scenarios {
   /// Members with other users must never get one cluster id.
   @Test
   void aRepeatedRestoreHasTheUsersOfTheFirstCallOrIsRefused() throws IOException {
-    pinAndChangeUsers(Kind.GO_3_5, 1);
+    pinAndChangeUsers(Kind.GO_FROM_3_5, 1);
     Function<String, String> two =
         directory -> restore("a=http://127.0.0.1:1,b=http://127.0.0.1:2", directory) + " --bump 9";
     m1.fireweed(two.apply("a") + " --users newest --token same").ends(0);
@@ -239,8 +245,9 @@ class EarlierUsersIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anEarlierRehearsalDoesNotHideLaterChanges() {
-    beginWithUsers(Kind.GO_3_5, 1);
+    beginWithUsers(Kind.GO_FROM_3_5, 1);
     pin();
     String two = "a=http://127.0.0.1:1,b=http://127.0.0.1:2";
     m1.fireweed(restore(two, "a") + " --bump 9").ends(0);
@@ -252,7 +259,7 @@ class EarlierUsersIT extends Scenarios {
   /// The status file knows of the change, and the snapshot that it caused is not there.
   @Test
   void aChangeAfterThePlanCountsWithoutItsSnapshot() throws IOException {
-    beginWithUsers(Kind.GO_3_5, 1);
+    beginWithUsers(Kind.GO_FROM_3_5, 1);
     pin();
     m1.fireweed("recover --at pin:good").ends(0);
     m1.deleteUser("bob");
@@ -273,7 +280,7 @@ class EarlierUsersIT extends Scenarios {
 
   @Test
   void aDamagedNewestBackupStopsNothingAndIsALoss() throws IOException {
-    pinAndChangeUsers(Kind.GO_3_5, 1);
+    pinAndChangeUsers(Kind.GO_FROM_3_5, 1);
     Path newest = newestBase();
     byte[] bytes = Files.readAllBytes(newest);
     bytes[bytes.length - 20] ^= 1;

@@ -8,7 +8,6 @@ import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -23,12 +22,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A founder, and joiners.
-@Slow
+@Tag("recovery")
+@Tag("release")
 public class FounderIT extends Scenarios {
   @Test
   void joinersBuildFromTheRepositoryAndTheirDisksCount() throws IOException {
@@ -172,6 +173,7 @@ public class FounderIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"restore", "recover", "join"})
+  @Tag("soak")
   void anOpenPlanStartsNoCopyFromWhenTheFounderWasAlone(String verb) throws IOException {
     putTheFounderBack();
 
@@ -197,6 +199,7 @@ public class FounderIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anOpenPlanStartsNoCopyThatIsBehindItsBackups() throws IOException {
     Path image = foundAndCopy();
     site.write("saved");

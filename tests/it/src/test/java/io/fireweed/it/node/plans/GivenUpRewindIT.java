@@ -2,7 +2,6 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -10,12 +9,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The operator writes a plan with `--at`, and the cluster goes on taking orders.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class GivenUpRewindIT extends Scenarios {
   /// {@return the keys to which the plan goes back}
   private Map<String, String> planAndGoOn(int size) {
@@ -75,6 +76,7 @@ class GivenUpRewindIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aSurvivorDoesNotGoBackWithoutTheOthers() throws IOException {
     planAndGoOn(3);
     site.lose(m2, m3);

@@ -7,7 +7,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.hint.MemberHint;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -21,12 +21,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// An operator who types only what was printed: the hints that change plans and members.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class HintsIT extends Scenarios {
   @Test
   void hintsAloneLeadFromAnOpenPlanToACluster() throws IOException {
@@ -47,6 +49,7 @@ class HintsIT extends Scenarios {
 
   @ParameterizedTest
   @EnumSource
+  @ReleaseCases({1, 2, 6, 7, 11, 16})
   void eachLeadsOutOfWhatProvokesIt(MemberHint hint) throws IOException {
     site.size = hint.words().matches("node (join|restore).*|.* --without") ? 3 : 1;
     site.begin();

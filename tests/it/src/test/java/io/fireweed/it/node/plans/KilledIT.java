@@ -3,7 +3,7 @@ package io.fireweed.it.node.plans;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -29,6 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The process on the only machine that survived is killed at a system call that changes a file,
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dnode.kills=N` takes so many calls at even distances; a large number takes all. `strace`
 /// counts by name and thread, so a kill may come a little earlier or later than it was aimed.
+@Tag("recovery")
+@Tag("gate")
 public class KilledIT extends Scenarios {
 
   private static final String CALLS =
@@ -52,7 +55,7 @@ public class KilledIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   @org.junit.jupiter.api.Timeout(value = 3, unit = TimeUnit.HOURS)
   void killedAtASystemCallItGoesOn() throws Exception {
     Assumptions.assumeTrue(
@@ -61,7 +64,7 @@ public class KilledIT extends Scenarios {
     play(CALLS, Integer.MAX_VALUE, _ -> {});
     site.all().forEach(Box::kill);
     List<Aim> aims = seen().stream().filter(Aim::changesALastingFile).toList();
-    int count = Math.min(aims.size(), Integer.getInteger("node.kills", 16));
+    int count = Math.min(aims.size(), Integer.getInteger("node.kills", TestTier.rounds(4, 16)));
     List<Callable<Boolean>> rounds =
         IntStream.range(0, count)
             .<Callable<Boolean>>mapToObj(

@@ -2,16 +2,17 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The advice to restart API servers and kubelets, where no `kubeadm:` says that there are any.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class KubernetesRestartsIT extends Scenarios {
   private static final String OBJECT = "/registry/namespaces/shop";
   private static final String[] RESTARTS = {"restart every kube-apiserver", "restart kubelet"};

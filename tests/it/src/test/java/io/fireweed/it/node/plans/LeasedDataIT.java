@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -16,10 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Going back brings back the keys whose lease has ten minutes or more, unless they are locks.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class LeasedDataIT extends Scenarios {
   private static final long MONTH = Duration.ofDays(30).toSeconds();
   private static final String DROP = " --drop-stale-locks";
@@ -56,7 +57,7 @@ class LeasedDataIT extends Scenarios {
   }
 
   private String restore(String members, String directory) {
-    return "restore @rev:%d --members %s --format 3.4 --output-dir %s"
+    return "restore @rev:%d --members %s --output-dir %s"
         .formatted(revision, members, site.folder.resolve(directory));
   }
 
@@ -159,6 +160,7 @@ class LeasedDataIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aKeyThatIsTakenAfterThePlanNeedsANewPlan() {
     site.begin();
     hold(900, "/leader");

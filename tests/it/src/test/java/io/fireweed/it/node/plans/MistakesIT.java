@@ -9,7 +9,6 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -27,12 +26,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What goes wrong at night: names, mounts, clocks, reboots, and second thoughts.
+@Tag("recovery")
+@Tag("gate")
 public class MistakesIT extends Scenarios {
   @Test
-  @Slow
+  @Tag("soak")
   void aDiskThatIsMountedAfterItsReportIsNotPassedOver() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -50,7 +52,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMachineThatHasReportedStaysStoppedWithoutTheStore() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
@@ -66,7 +68,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCancelledPlanGuardsUntilItsMembersAreCalledLost() throws IOException {
     site.begin();
     site.write("newer");
@@ -90,7 +92,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDiskThatWasLeftOutCountsInTheNextPlan() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -104,7 +106,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLateDiskThatCannotBeReadIsTold() throws IOException {
     site.etcdFlags = "--snapshot-count 5";
     site.begin();
@@ -127,7 +129,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLateDiskWithNewerWritesIsTold() throws IOException {
     site.begin();
     Map<String, String> saved = Map.copyOf(site.acknowledged);
@@ -145,7 +147,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aWrongNameStopsNobodyAndSpeaksForNobody() throws IOException {
     site.begin();
     m2.configuredName = "m1";
@@ -167,7 +169,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void backupsThatGoOnShowAQuorumWhateverTheClocksSay() throws IOException {
     site.every = "1m";
     loseAllButTheFirst();
@@ -192,7 +194,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aPlanOverALivingClusterNamesTheWayOut() throws IOException {
     site.begin();
     m1.fireweed("recover --lost m2").ends(5);
@@ -204,7 +206,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDamagedMemberIsReplacedWhenAsked() throws IOException {
     site.begin();
     m2.kill();
@@ -214,7 +216,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aJoinerNamesWhoIsInItsWayAndEndsWithItsPlan() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
@@ -230,7 +232,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aVoterThatOnlyADiskKnowsOfIsCounted() throws IOException {
     site.begin();
     long third = m3.header().getMemberId();
@@ -256,7 +258,7 @@ public class MistakesIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anEmptyMachineAtTheAddressOfAnotherNameIsRefused() throws IOException {
     loseAllButTheFirst();
     m2.configuredName = "m3";

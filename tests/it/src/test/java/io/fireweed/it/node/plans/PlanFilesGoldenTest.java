@@ -33,11 +33,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The files of format 1, which every later release must read: `m1` and `m2` recovered a cluster of
 /// etcd 3.4 without `m3`, and only the disk of `m1` had revision 3. They are never written anew.
+@Tag("recovery")
 class PlanFilesGoldenTest {
   @TempDir Path folder;
   private ObjectStore store;

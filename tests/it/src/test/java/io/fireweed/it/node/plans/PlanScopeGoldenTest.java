@@ -12,10 +12,12 @@ import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A plan with the fields `scope` and `users-and-leases`, which every later release must read.
 /// `SimultaneousAgentsIT` has recorded it, and it is never written anew.
+@Tag("recovery")
 class PlanScopeGoldenTest {
   @Test
   void thePlanIsAboutTheWholeClusterAndItsPointIsConfirmed() throws Exception {

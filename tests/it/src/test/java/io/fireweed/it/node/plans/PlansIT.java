@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Progress;
@@ -26,12 +25,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Plans that have ended, belong elsewhere, or were opened at once.
+@Tag("recovery")
+@Tag("gate")
 public class PlansIT extends Scenarios {
   @Test
-  @Slow
+  @Tag("release")
   void aPlanFoundMonthsLaterIsRefused() throws IOException {
     loseAllButTheFirst();
     Plan old = open(draft(site.now().minus(Duration.ofDays(100))));
@@ -45,7 +47,7 @@ public class PlansIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aForeignPlanIsRefused() throws IOException {
     loseAllButTheFirst();
     String foreign =
@@ -62,7 +64,7 @@ public class PlansIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void twoOpenPlansOnRcloneAreRefusedUntilOneIsNamed() throws IOException {
     Site.assumeProgram("rclone");
     loseAllButTheFirst();
@@ -87,7 +89,7 @@ public class PlansIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aClockThatIsDaysBehindOpensNoPlanOverTheOthers() throws IOException {
     loseAllButTheFirst();
     Plan ahead = open(draft(site.now().plus(Duration.ofDays(3))));
@@ -100,7 +102,7 @@ public class PlansIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aClockThatIsDaysAheadEndsNoPlanOfTheOthers() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
@@ -115,7 +117,7 @@ public class PlansIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anotherHistoryThanTheOpenPlansIsRefused() throws IOException {
     site.begin();
     String wanted = "--history " + site.catalog().folders().getFirst().id();

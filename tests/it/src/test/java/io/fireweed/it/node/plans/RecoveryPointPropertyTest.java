@@ -27,10 +27,13 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The point, from the disks that random raft histories leave. Each entry is one revision, and is
 /// told from others at its index by its term.
+@Tag("recovery")
+@Tag("gate")
 class RecoveryPointPropertyTest {
   private static final ObjectName OBJECT =
       ObjectName.parse("base-000000000001-000000000001-0-0-a-" + "0".repeat(32) + ".zst")

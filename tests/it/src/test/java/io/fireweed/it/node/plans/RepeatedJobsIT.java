@@ -2,16 +2,17 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Scenarios;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every way back names the Jobs of Kubernetes that have run since the point.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class RepeatedJobsIT extends Scenarios {
   private static final String RUNNING = "{}";
   private static final String DONE = "{'conditions':[{'type':'Complete','status':'True'}]}";

@@ -4,7 +4,7 @@ import static io.fireweed.fixtures.ApiServerKey.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ApiServerKey;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Call;
@@ -17,13 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `doctor`, drills, recoveries and `put-back` say about values that Kubernetes has encrypted,
 /// where no API server runs on the member's machine. `EncryptedSecretsIT` has a real one.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class SecretKeysIT extends SuccessorScenarios {
   private static final String MISSING = "[api-server-key-missing]";
   private static final String SECRET = "/registry/secrets/shop/till";
@@ -133,6 +135,7 @@ class SecretKeysIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDrillFindsOneBadValueAmongHundreds() throws IOException {
     begin();
     for (int i = 0; i < 200; i++) {
@@ -261,6 +264,7 @@ class SecretKeysIT extends SuccessorScenarios {
     "/registry/secrets/a/b, k8s:enc:aescbc:v1:k1:x, /bootstrap/0123456789ab, inside the db",
     "/registry/secrets/a/b, k8s:enc:aescbc:v1:k1:x, , unencrypted repository"
   })
+  @ReleaseCases({1, 2, 3})
   void whatTheBackupsCannotShowIsNotChecked(String key, String value, String beside, String why)
       throws IOException {
     if (why.startsWith("unencrypted")) {
@@ -344,6 +348,7 @@ class SecretKeysIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void putBackNamesTheOldKeyAfterARotationAndWorksOnceThatIsBack() throws IOException {
     String putBack = deleteTheSecret();
     put("/registry/secrets/other/new", NEXT);

@@ -16,11 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The step `settled`, which every later release must read. It belongs to the recorded plan that
 /// has left m3 out.
+@Tag("recovery")
 class SettledPlanGoldenTest {
   @Test
   void aMemberThatWasLeftOutIsExpectedUntilThePlanIsSettled(@TempDir Path folder) throws Exception {

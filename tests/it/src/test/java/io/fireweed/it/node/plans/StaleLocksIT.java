@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -19,10 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Keys that had a lease at an earlier point, and were deleted or moved to another lease since.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class StaleLocksIT extends Scenarios {
   private static final String WARNING = "warning: [stale-locks]";
   private static final String FLAG = " --drop-stale-locks";
@@ -89,7 +90,7 @@ class StaleLocksIT extends Scenarios {
   }
 
   private String restore(String point, String directory) {
-    return "restore %s@%s --members %s --format 3.4 --output-dir %s"
+    return "restore %s@%s --members %s --output-dir %s"
         .formatted(site.repository, point, site.initialCluster(m1), site.folder.resolve(directory));
   }
 
@@ -202,6 +203,7 @@ class StaleLocksIT extends Scenarios {
 
   /// The lost segment leaves no way to build a later db, so the refusal shows that none is needed.
   @Test
+  @Tag("soak")
   void theMachineReadsOnlyTheLaterChanges() throws IOException {
     site.size = 1;
     long revision = pinAndPassLocksOn();
@@ -525,6 +527,7 @@ class StaleLocksIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theEndOfAReplacedClusterIsAnEarlierPoint() throws IOException {
     site.size = 1;
     pinAndPassLocksOn();

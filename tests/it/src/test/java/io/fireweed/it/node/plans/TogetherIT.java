@@ -3,7 +3,6 @@ package io.fireweed.it.node.plans;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
@@ -20,9 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One command on each machine.
+@Tag("recovery")
 public class TogetherIT extends Scenarios {
   @Test
   void allLostComeBackAtOnceAndThePlanEnds() throws IOException {
@@ -41,7 +42,7 @@ public class TogetherIT extends Scenarios {
 
   /// Each plan but the first recovers the cluster of the one before, which was never backed up.
   @Test
-  @Slow
+  @Tag("release")
   void everyOrderWorksPlanAfterPlan() throws IOException {
     site.begin();
     for (String order : List.of("012", "021", "102", "120", "201", "210")) {
@@ -63,7 +64,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void commandsThatNeverRunAtTheSameTimeGetThere() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
@@ -77,7 +78,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aSecondPlanStandsOnTheBackupsOfTheFirstOnesCluster() throws IOException {
     loseAllButTheFirst();
     site.recover();
@@ -91,7 +92,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aClientThatNeverStopsLosesNothingThroughAPowerCut() throws IOException {
     site.begin();
     AtomicBoolean goesOn = new AtomicBoolean(true);
@@ -116,7 +117,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void otherMachinesTakeOverWithWhatAnOldOneHeld() throws IOException {
     loseAllButTheFirst();
     List<Box> fresh = List.of(site.add("m1"), site.add("m2"), site.add("N_3"));
@@ -135,7 +136,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void anEarlierPointLeavesOutWhatCameAfter() throws IOException {
     site.begin();
     long good = site.write("good");
@@ -153,7 +154,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMachineWithoutTheStoreGetsAllByHand() throws IOException {
     loseAllButTheFirst();
     m1.otherRepository = Optional.of("file:" + site.folder.resolve("out-of-reach"));
@@ -179,7 +180,7 @@ public class TogetherIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aDiskLostRightAfterwardsJoinsAsANewMember() throws IOException {
     loseAllButTheFirst();
     site.recover();
@@ -197,7 +198,7 @@ public class TogetherIT extends Scenarios {
 
   /// Built again, `m2` would elect `m3` or itself, and both lack the write.
   @Test
-  @Slow
+  @Tag("release")
   void aDiskLostWhileThePlanIsOpenIsNotBuiltTwice() throws IOException {
     site.begin();
     site.lose(m1, m2, m3);

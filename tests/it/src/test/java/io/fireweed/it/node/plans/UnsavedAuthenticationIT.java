@@ -2,20 +2,21 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Authentication was enabled, and the backups had no login. No recovery may open the cluster to
 /// everybody unless the operator allows that.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class UnsavedAuthenticationIT extends Scenarios {
   private static final String FLAG = "--allow-open-cluster";
 
@@ -40,7 +41,7 @@ class UnsavedAuthenticationIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @MethodSource(Kind.EACH_RELEASE)
   void theOnlyMemberIsNotStartedOpenWithoutTheFlag(Kind kind) throws IOException {
     m1.kind = kind;
     begin(1);

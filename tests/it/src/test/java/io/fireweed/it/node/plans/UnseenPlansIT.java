@@ -1,7 +1,6 @@
 package io.fireweed.it.node.plans;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
@@ -11,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A plan counts although it lies under another `cluster.name` or in the other repository, or does
 /// not know the cluster of a directory.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class UnseenPlansIT extends Scenarios {
   /// Recovers on a fourth machine alone. {@return it}
   private Box recoverElsewhere(String cluster) throws IOException {
@@ -58,6 +59,7 @@ class UnseenPlansIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theGuardRefusesARestoredClusterOfWhichALaterPlanKnowsNothing() throws IOException {
     site.begin();
     site.all().forEach(Box::kill);
@@ -77,7 +79,7 @@ class UnseenPlansIT extends Scenarios {
     m4.kill();
     m1.wipe();
     m1.fireweed(
-            "restore @latest --format 3.4 --members m1=%s --output-dir %s"
+            "restore @latest --members m1=%s --output-dir %s"
                 .formatted(m1.peerUrl, m1.home.resolve("later")))
         .ends(0);
     m1.putBack(m1.home.resolve("later/m1"));

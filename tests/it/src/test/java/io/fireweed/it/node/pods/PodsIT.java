@@ -17,7 +17,6 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -47,13 +46,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The life of a StatefulSet with authentication and encrypted backups. The operator types the
 /// commands that the alarms print, and after each step the cluster must have all acknowledged
 /// writes.
-@Slow
+@Tag("chart")
+@Tag("release")
+@Execution(ExecutionMode.CONCURRENT)
 class PodsIT {
   @TempDir Path folder;
 

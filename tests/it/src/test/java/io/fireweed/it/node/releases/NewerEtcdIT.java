@@ -3,7 +3,6 @@ package io.fireweed.it.node.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdRelease;
@@ -21,8 +20,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// Most tests run etcd 3.5 on [NewerFiles]. The others need a real newer etcd, in the directory
 /// that `FIREWEED_ETCD_NEXT` names.
+@Tag("operation")
+@Tag("gate")
+@Execution(ExecutionMode.CONCURRENT)
 class NewerEtcdIT {
   @TempDir Path folder;
   private Optional<Site> opened = Optional.empty();
@@ -59,7 +64,7 @@ class NewerEtcdIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void anUnknownRowEncodingRaisesAnAlarmUntilABaseIsStored() throws IOException {
     Site site = stoppedMember();
     Box m1 = site.all().getFirst();
@@ -87,7 +92,7 @@ class NewerEtcdIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRecoveryKeepsAnUnknownBucketThatOnlyADiskHas() throws IOException {
     Site site = stoppedMember();
     Box m1 = site.all().getFirst();
@@ -104,7 +109,7 @@ class NewerEtcdIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"entry", "row"})
-  @Slow
+  @Tag("release")
   void aRecoveryGivesUpWhatItCannotReadOnlyWhenToldTo(String unknown) throws IOException {
     Site site = stoppedMember();
     Box m1 = site.all().getFirst();
@@ -124,7 +129,7 @@ class NewerEtcdIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theNextReleaseIsBackedUpDrilledSalvagedAndRecovered() throws IOException {
     Site site = open(Kind.GO_NEXT, 3);
     Box m1 = site.all().getFirst();
@@ -174,7 +179,7 @@ class NewerEtcdIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void backupsGoOnThroughAnUpgradeToTheNextRelease() throws IOException {
     String next = EtcdRelease.find(Kind.GO_NEXT.programs().version()).orElseThrow().label();
     Site site = open(Kind.GO_3_7, 3);
@@ -198,7 +203,7 @@ class NewerEtcdIT {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aDirectoryOfTheNextReleaseIsSoundWithoutItsFirstLogSegment() throws IOException {
     Site site = open(Kind.GO_NEXT, 1);
     site.etcdFlags = "--snapshot-count 10";

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The files of a newer etcd are not damaged; what cannot be read in them never ends in exit 0.
+@Tag("operation")
+@Tag("gate")
 class NewerFilesTest {
   private static final String MEMBERS = "--members=m1=http://127.0.0.1:2380";
   private static final Bytes PUT =

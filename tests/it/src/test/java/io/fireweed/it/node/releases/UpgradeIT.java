@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
@@ -23,11 +22,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The last release sets three machines up, and fills a repository. This release then takes over
 /// their configurations, their work directories and their open plan.
-@Slow
+@Tag("operation")
+@Tag("release")
 class UpgradeIT extends Scenarios {
   private static EarlierRelease last;
 

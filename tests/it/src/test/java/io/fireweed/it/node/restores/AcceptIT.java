@@ -3,7 +3,6 @@ package io.fireweed.it.node.restores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
@@ -17,11 +16,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed accept` makes the running cluster the successor of the backups that it contradicts.
+@Tag("guards")
+@Tag("gate")
 class AcceptIT extends SuccessorScenarios {
   /// Leaves a cluster of one at revision 2, whose backups reach revision 9.
   private void beginAndWipe() {
@@ -51,7 +53,7 @@ class AcceptIT extends SuccessorScenarios {
         .toList();
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aWipedClusterIsAcceptedByTheHintsAndThatIsTakenBack() throws IOException {
     beginAndWipe();
@@ -77,7 +79,7 @@ class AcceptIT extends SuccessorScenarios {
     m1.fireweed("accept --undo --confirm").ends(5);
   }
 
-  @Slow
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(strings = {FIRST_TOKEN, "new"})
   void anOldSnapshotIsAcceptedForThreeAgentsWithoutTheIdentity(String token) throws IOException {
@@ -106,7 +108,7 @@ class AcceptIT extends SuccessorScenarios {
     requireOperable(m2, m3);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aForcedMemberIsAcceptedOnceTheOthersAreStopped() throws IOException {
     forceALaggingMember(box -> {
@@ -135,7 +137,7 @@ class AcceptIT extends SuccessorScenarios {
     requireOperable(m1, m2, m3);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void bothRepositoriesAcceptAndTakeBackTogether() throws IOException {
     addSecondRepository();
@@ -165,7 +167,7 @@ class AcceptIT extends SuccessorScenarios {
     requireOperable(m1);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aRepositoryThatIsAwayAcceptsLater() throws IOException {
     addSecondRepository();
@@ -184,7 +186,7 @@ class AcceptIT extends SuccessorScenarios {
     m1.fireweed("ls @latest --second-repository").ends(4);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void thePinHasWritesThatOnlyTicksHold() throws IOException {
     site.size = 1;
@@ -207,7 +209,7 @@ class AcceptIT extends SuccessorScenarios {
     requireQuiet();
   }
 
-  @Slow
+  @Tag("soak")
   @Test
   void theNextWipeIsAnAlarmAgain() {
     beginAndWipe();
@@ -222,7 +224,7 @@ class AcceptIT extends SuccessorScenarios {
     requireQuiet();
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aClusterThatWasGivenUpCountsAgainWhenItIsSavedAgain() {
     site.size = 1;
@@ -246,7 +248,7 @@ class AcceptIT extends SuccessorScenarios {
     requireQuiet();
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aSilentClusterThatWasJustBackedUpIsNotGivenUp() {
     site.size = 1;
@@ -262,7 +264,7 @@ class AcceptIT extends SuccessorScenarios {
     m1.fireweed("ls @latest").ends(4);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void productionIsAcceptedOverARehearsalThatHadReplacedIt() throws IOException {
     site.size = 1;
@@ -287,7 +289,7 @@ class AcceptIT extends SuccessorScenarios {
     site.requireRecovered();
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void aRestoreThatLacksLaterWritesIsAccepted() {
     site.size = 1;
@@ -308,7 +310,7 @@ class AcceptIT extends SuccessorScenarios {
     m2.fireweed("extract @latest --output " + site.folder.resolve("s.db")).ends(0);
   }
 
-  @Slow
+  @Tag("release")
   @Test
   void noPlanIsOverruled() throws IOException {
     site.size = 1;

@@ -2,7 +2,6 @@ package io.fireweed.it.node.restores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -12,10 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Without `--bump`, no command that goes back lets the revision fall.
-@Slow
+@Tag("guards")
+@Tag("release")
 class DefaultBumpIT extends Scenarios {
   private final Map<String, String> earlier = new HashMap<>();
 
@@ -32,7 +33,7 @@ class DefaultBumpIT extends Scenarios {
   }
 
   private String restore(String file, String directory) {
-    return "restore %s --members %s --format 3.4 --output-dir %s"
+    return "restore %s --members %s --output-dir %s"
         .formatted(
             site.folder.resolve(file), site.initialCluster(m1), site.folder.resolve(directory));
   }
@@ -141,10 +142,9 @@ class DefaultBumpIT extends Scenarios {
     long revision = saveAndGoOn();
     m1.fireweed("extract @rev:%d --output %s/a.db".formatted(revision, site.folder))
         .ends(0, "moved up to");
-    m1.etcdctl(
-            "snapshot restore %s/a.db --data-dir %<s/a --name m1 --initial-cluster %s --initial-advertise-peer-urls %s --initial-cluster-token new"
-                .formatted(site.folder, site.initialCluster(m1), m1.peerUrl))
-        .requireSuccess();
+    m1.etcdutl(
+        "snapshot restore %s/a.db --data-dir %<s/a --name m1 --initial-cluster %s --initial-advertise-peer-urls %s --initial-cluster-token new"
+            .formatted(site.folder, site.initialCluster(m1), m1.peerUrl));
 
     requireWatchersAreSentAway("a");
     site.requireBackupsGoOn();

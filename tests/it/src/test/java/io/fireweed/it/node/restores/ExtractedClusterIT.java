@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.job.BackupHints;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -12,12 +11,14 @@ import io.fireweed.it.node.site.SuccessorScenarios;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster that etcd's own tool restores from `fireweed extract --bump` continues the backups.
-@Slow
+@Tag("guards")
+@Tag("release")
 class ExtractedClusterIT extends SuccessorScenarios {
   @ParameterizedTest
   @ValueSource(strings = {FIRST_TOKEN, "new"})
@@ -106,6 +107,7 @@ class ExtractedClusterIT extends SuccessorScenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"first", "second"})
+  @Tag("soak")
   void anExtractExplainsOnlyOneCluster(String token) {
     site.size = 1;
     site.begin();
@@ -120,6 +122,7 @@ class ExtractedClusterIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRehearsalDoesNotReplaceAClusterThatHasGoneOn() {
     site.size = 1;
     site.begin();
@@ -135,6 +138,7 @@ class ExtractedClusterIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void aWipedClusterDoesNotClaimAnExtract() throws IOException {
     site.size = 1;
     site.begin();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Site;
@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// An export is restored as OpenShift and HyperShift do it: by Go's `etcdutl`, with a further bump.
-@Slow
+@Tag("guards")
+@Tag("release")
 class FurtherBumpIT extends SuccessorScenarios {
   private static final long BUMP = 1_000_000_000;
 
@@ -28,7 +30,7 @@ class FurtherBumpIT extends SuccessorScenarios {
   @Override
   @BeforeEach
   public void prepare(@TempDir Path folder) throws IOException {
-    Kind kind = EtcdPrograms.find("3.6").isPresent() ? Kind.GO_3_6 : Kind.GO_3_5;
+    Kind kind = EtcdPrograms.find("3.6").isPresent() ? Kind.GO_3_6 : Kind.GO_FROM_3_5;
     on(new Site(folder, kind, Site.Form.LOOPBACK));
     site.size = 1;
   }
@@ -106,6 +108,7 @@ class FurtherBumpIT extends SuccessorScenarios {
 
   @ParameterizedTest
   @CsvSource({"first, 1", "second, 1", "second, 2", "second, 0"})
+  @ReleaseCases(4)
   void aSecondRestoreOfTheFileIsAConflict(String token, long bumpCount) throws IOException {
     site.begin();
     extract("@latest", "unused.db");

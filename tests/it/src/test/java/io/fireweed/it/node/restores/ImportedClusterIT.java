@@ -2,7 +2,6 @@ package io.fireweed.it.node.restores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.SuccessorScenarios;
@@ -13,10 +12,12 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cluster that has never had a backup is recovered from a snapshot of `etcdctl`.
-@Slow
+@Tag("guards")
+@Tag("release")
 class ImportedClusterIT extends SuccessorScenarios {
   private void importASnapshot() throws IOException {
     site.all().forEach(Box::start);
@@ -29,6 +30,7 @@ class ImportedClusterIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void theOldMembersAreProbedAndTheNewClusterContinuesTheImport() throws IOException {
     encrypt();
     importASnapshot();

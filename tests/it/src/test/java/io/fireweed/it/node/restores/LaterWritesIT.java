@@ -10,7 +10,6 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.backup.RunningAgent;
@@ -28,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A restore of the newest point tells of later writes that are within its reach.
-@Slow
+@Tag("guards")
+@Tag("release")
 class LaterWritesIT extends Scenarios {
   private int restoreCount;
 
@@ -60,6 +61,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void thisMachineKnowsThatTheRepositoryIsAnOldCopy() throws IOException {
     begin();
     site.write("paid");
@@ -76,6 +78,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void laterWritesOfThisMachinesMemberAreMissingOnceItIsStopped() throws IOException {
     begin();
     assertThat(restore(m1, "@latest --dry-run").ends(0).text()).doesNotContain(m1.data.toString());
@@ -93,6 +96,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void evidenceCountsOnlyIfItHasLaterWrites() throws IOException {
     begin();
     m1.kill();
@@ -106,6 +110,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void evidenceCountsIfOnlyItsLogHasThem() throws IOException {
     site.etcdFlags += " --backend-batch-interval 1h";
     begin();
@@ -251,7 +256,7 @@ class LaterWritesIT extends Scenarios {
   @Test
   void aRestoreThatDidNotSeeTheStandbyIsHeldBackUntilThatIsDeleted() throws IOException {
     rollBackAllButTheStandby();
-    restore(m2, "@latest --format 3.4").ends(0);
+    restore(m2, "@latest").ends(0);
     m1.putBack(site.folder.resolve("out1/m1"));
 
     m1.node("start").ends(4, "standby");
@@ -275,6 +280,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRunThatIsMinutesAwayIsNotWaitedFor() throws IOException {
     site.every = "10m";
     beginWithTwo();
@@ -364,6 +370,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void anEmptyClusterThatOnlyTheOtherRepositoryContradictsIsTold() throws IOException {
     beginWithTwo();
     m1.wipe();
@@ -452,6 +459,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void otherUsersOfTheEvidenceAreMissedAtAnyRevision() throws IOException {
     begin();
     m1.addUser("fired");
@@ -502,6 +510,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDamagedPlanDoesNotHideTheBackupsOfTheOtherRepository() throws IOException {
     beginWithTwo();
     site.write("paid");
@@ -534,6 +543,7 @@ class LaterWritesIT extends Scenarios {
   /// Another machine saves an old copy that has passed what this one had saved elsewhere.
   @ParameterizedTest
   @ValueSource(ints = {4, 9})
+  @Tag("soak")
   void otherWritesAtTheRevisionsOfThisMachineAreMissed(int count) throws IOException {
     beginWithTwo();
     m1.kill();
@@ -584,6 +594,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aCopyIsHeldAgainstTheConfiguredRepository() {
     begin();
     String copy = "file:" + site.folder.resolve("copy") + "@latest --dry-run";

@@ -7,7 +7,6 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The record of a restore explains one start of one cluster. It excuses no later mistake, and
 /// gives up no writes that the operator could not know of.
-@Slow
+@Tag("guards")
+@Tag("release")
 class RestoreRecordsIT extends Scenarios {
   private String far = "";
 
@@ -102,6 +103,7 @@ class RestoreRecordsIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"repo", "far"})
+  @Tag("soak")
   void thatCopyRaisesTheAlarmAtOnceInTheRepositoryThatWasBehind(String behind) {
     beginWithTwo();
     restoreProduction();
@@ -168,6 +170,7 @@ class RestoreRecordsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aFailedRunDoesNotMakeACloneAMachineOfProduction() {
     begin();
     m2.id = m1.id;
@@ -184,6 +187,7 @@ class RestoreRecordsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theRestoreOfACloneDoesNotReplaceAClusterThatHasWrittenSince() throws IOException {
     begin();
     m2.start();
@@ -303,7 +307,7 @@ class RestoreRecordsIT extends Scenarios {
     site.recover();
     site.backup();
     m1.fireweed(
-            "restore @rev:%d --format 3.4 --members t=%s --output-dir %s"
+            "restore @rev:%d --members t=%s --output-dir %s"
                 .formatted(old, m2.peerUrl, m1.home.resolve("trial")))
         .ends(0);
     site.write("since the trial");
@@ -321,7 +325,7 @@ class RestoreRecordsIT extends Scenarios {
     Path old = site.folder.resolve("copy");
     Site.run("cp", "-a", site.store(), old);
     payAndSave();
-    String flags = "@latest --token one --format 3.4 --members m1=" + m1.peerUrl + " --output-dir ";
+    String flags = "@latest --token one --members m1=" + m1.peerUrl + " --output-dir ";
     m1.fireweed("restore " + flags + m1.home.resolve("trial")).ends(0);
     m2.otherRepository = Optional.of("file:" + old);
     m2.fireweed("restore --bump 2000000000 file:" + old + flags + m1.home.resolve("out"))
@@ -379,8 +383,8 @@ class RestoreRecordsIT extends Scenarios {
 
   /// `auth enable` is the one change that raises no auth revision.
   @ParameterizedTest
-  @CsvSource({"GO_3_4, auth enable", "GO_3_5, auth enable", "GO_3_5, user add bob:x"})
-  void usersThatARestoreHasMissedAreAnAlarmForADay(Kind kind, String change) {
+  @CsvSource({"GO_3_4, auth enable", "GO_FROM_3_5, auth enable", "GO_FROM_3_5, user add bob:x"})
+  void usersThatARestoreHasMissedAreAnAlarmForADay(@Kind.Named Kind kind, String change) {
     site.size = 1;
     site.etcdFlags = "--bcrypt-cost 4";
     site.clusterSettings = ", user: root, password: x";
@@ -390,8 +394,7 @@ class RestoreRecordsIT extends Scenarios {
     m1.etcdctl("user grant-role root root").requireSuccess();
     site.backup();
     Path out = site.folder.resolve("out");
-    m1.fireweed("restore @latest --format 3.4 --members m1=" + m1.peerUrl + " --output-dir " + out)
-        .ends(0);
+    m1.fireweed("restore @latest --members m1=" + m1.peerUrl + " --output-dir " + out).ends(0);
     m1.etcdctl(change).requireSuccess();
     site.backup();
     m1.putBack(out.resolve("m1"));
@@ -417,6 +420,7 @@ class RestoreRecordsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void oneHintGivesUpAllThatAWipedClusterContradicts() {
     begin();
     restoreProduction();
@@ -432,15 +436,16 @@ class RestoreRecordsIT extends Scenarios {
     m1.fireweed("points --max-age 1h").ends(0);
   }
 
+  /// With 3.7, the first call succeeds.
   @Test
-  void aRestoredMemberThatHasNeverStartedIsKnownByItsMachine() {
+  void aRestoredMemberThatHasNeverStartedIsKnownByItsMachine() throws IOException {
+    anew(Kind.GO_3_4);
     site.begin();
     site.backup(m3);
     site.lose(m1, m2, m3);
     Path out = site.folder.resolve("out");
     m1.fireweed(
-            "restore @latest --format 3.4 --members %s --output-dir %s"
-                .formatted(site.initialCluster(m1), out))
+            "restore @latest --members %s --output-dir %s".formatted(site.initialCluster(m1), out))
         .ends(0);
     for (Box box : List.of(m1, m2)) {
       box.putBack(out.resolve(box.name));

@@ -2,7 +2,7 @@ package io.fireweed.it.node.restores;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -12,13 +12,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed restore` writes no plan, and sees only its own machine.
-@Slow
+@Tag("guards")
+@Tag("release")
 class RestoredByHandIT extends Scenarios {
   private void beginAlone() {
     site.size = 1;
@@ -29,7 +31,7 @@ class RestoredByHandIT extends Scenarios {
   private Path restoreOnSecondMachine(String flags) {
     Path out = m2.home.resolve("out");
     m2.fireweed(
-            "restore @latest --format 3.4 --members %s --output-dir %s%s"
+            "restore @latest --members %s --output-dir %s%s"
                 .formatted(site.initialCluster(m1), out, flags))
         .ends(0);
     return out;
@@ -126,6 +128,7 @@ class RestoredByHandIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aWholeSnapshotIsJudgedAsARestoreIs() throws IOException {
     beginAlone();
     m1.kill();
@@ -138,6 +141,7 @@ class RestoredByHandIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRehearsalBesideAClusterThatWasBackedUpSinceIsAWarning() {
     beginAlone();
     restore("", List.of(m2));
@@ -184,6 +188,7 @@ class RestoredByHandIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("soak")
   void oneMemberOfALaterClusterHoldsTheOldOneBack(boolean isRecorded) throws IOException {
     site.begin();
     List<Path> old = copiesOfTheOthers();
@@ -214,6 +219,7 @@ class RestoredByHandIT extends Scenarios {
 
   @ParameterizedTest
   @CsvSource({"keys, true", "keys, false", "users, true", "users, false"})
+  @ReleaseCases({1, 4})
   void aDirectoryThatIsUsedTellsWhatItLacksOfTheBackups(String what, boolean isRecorded)
       throws IOException {
     beginAlone();
@@ -221,7 +227,7 @@ class RestoredByHandIT extends Scenarios {
     Site.run("cp", "-a", site.store(), copy);
     Path out = site.folder.resolve("out");
     m1.fireweed(
-            "restore %s@rev:9 --format 3.4 --members m1=%s --output-dir %s"
+            "restore %s@rev:9 --members m1=%s --output-dir %s"
                 .formatted(isRecorded ? "" : "file:" + copy, m1.peerUrl, out))
         .ends(0);
     if (what.equals("keys")) {

@@ -3,7 +3,6 @@ package io.fireweed.it.node.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -22,11 +21,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The key is changed while a machine is dead. Each machine has its configuration and a private key
 /// in a folder `etc`, which it saves with the data, and loses with its disk.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class ChangedKeyIT extends Scenarios {
   private Path oldKit;
   private Path newKit;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.client.Rpc;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
@@ -12,10 +11,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Machines whose configuration lists only their own member, as `init --discover` writes it.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class LearnedMembersIT extends Scenarios {
   @BeforeEach
   void begin() {

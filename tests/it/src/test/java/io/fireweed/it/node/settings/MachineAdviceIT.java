@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.fault.SmallDisk;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.SuccessorScenarios;
@@ -12,10 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Messages name the real cause when a machine or a flag is not as a recovery needs it.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class MachineAdviceIT extends SuccessorScenarios {
 
   @Test

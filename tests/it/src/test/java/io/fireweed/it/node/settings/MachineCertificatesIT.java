@@ -8,7 +8,6 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.KubeadmManifests;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Call;
@@ -28,10 +27,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Certificates and other things that a running member does not miss, but a recovery would.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class MachineCertificatesIT extends Scenarios {
   private Authority authority;
 
@@ -45,6 +46,7 @@ class MachineCertificatesIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void expiredPeerCertificatesAreReportedAndStopTheRecoveryBeforeItBegins() throws IOException {
     beginWithTls(2);
     assertThat(m1.fireweed("doctor").ends(0, "certificates are valid").text())

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
@@ -17,10 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The machine `m1` has the only member of `prod`, and also backs up `m2` as the cluster `shop`.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class OwnClusterIT extends Scenarios {
   private Path tenants;
 
@@ -34,6 +35,7 @@ class OwnClusterIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aTenantDoesNotSwitchTheGuardOff() throws IOException {
     m1.node("guard").ends(0);
     m1.wipe();

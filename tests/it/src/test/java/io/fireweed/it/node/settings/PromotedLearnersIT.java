@@ -12,7 +12,6 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions;
@@ -33,11 +32,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cluster that grew by learners, with the dbs that etcd 3.5.1 to 3.5.19 leave. Those releases
 /// never update a member's row, so it keeps the mark of a learner and gets no name or client URL.
-@Slow
+@Tag("recovery")
+@Tag("release")
 class PromotedLearnersIT extends Scenarios {
   private List<Box> members = List.of();
 

@@ -8,7 +8,6 @@ import io.fireweed.api.rpc.AuthUserGrantRoleRequest;
 import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Authority;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -18,14 +17,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The member starts, however its machine is set up.
+@Tag("recovery")
+@Tag("gate")
 public class SettingsIT extends Scenarios {
   @Test
-  @Slow
+  @Tag("release")
   void withTlsAndUsersThatChangedSinceTheBackup() throws IOException {
     Authority authority = Authority.create(site.folder, "ca");
     Authority.Identity identity =
@@ -76,7 +78,7 @@ public class SettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void anEncryptedRepositoryNeedsTheKitAndShowsNoKey() throws IOException {
     Path kit = site.folder.resolve("kit.txt");
     m1.fireweed("init --encrypt --output " + kit).ends(0);
@@ -93,7 +95,7 @@ public class SettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void ownerGroupAndModesStayOnMountPointsAndWithTheWalApart() throws IOException {
     Site.assumeProgram("setpriv");
     m1.mount(m1.data, 400L << 20);
@@ -134,7 +136,7 @@ public class SettingsIT extends Scenarios {
 
   /// The room that is left takes one segment of the log, but not the next that etcd prepares.
   @Test
-  @Slow
+  @Tag("release")
   void roomIsCheckedBeforeAnythingIsStopped() throws IOException {
     m1.mount(m1.data, 400L << 20);
     site.begin();
@@ -153,10 +155,10 @@ public class SettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theRowsFitTheOldestReleaseThatWillStart() throws IOException {
     Kind.GO_3_4.programs();
-    site.all().forEach(box -> box.kind = site.kind == Kind.GO_3_4 ? Kind.GO_3_5 : site.kind);
+    site.all().forEach(box -> box.kind = site.kind == Kind.OURS ? Kind.OURS : Kind.GO_3_5);
     loseAllButTheFirst();
     if (m1.kind != Kind.GO_3_5) {
       m1.kill(); // A member that runs must have the release that its settings name.
@@ -170,7 +172,7 @@ public class SettingsIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @Slow
+  @Tag("release")
   @CsvSource({"3.7, 3.6", "3.6, 3.5", "3.5, 3.4"})
   void theRowsFitAnEtcdThatWasTakenBackByOneRelease(String saved, String installed)
       throws IOException {
@@ -187,7 +189,7 @@ public class SettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aStartThatFailsIsToldAndCanBeRepeated() throws IOException {
     loseAllButTheFirst();
     m3.launcher = "echo no such unit; exit 5;";

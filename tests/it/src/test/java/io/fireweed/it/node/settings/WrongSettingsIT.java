@@ -10,7 +10,6 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -28,11 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The configuration is checked where it can be: in peace, and before anything is stopped.
+@Tag("recovery")
+@Tag("gate")
 public class WrongSettingsIT extends Scenarios {
   private void backUpEverywhere(List<Box> boxes) {
     boxes.forEach(site::backup);
@@ -43,7 +45,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMistypedDataDirectoryShowsInPeaceAndStopsNothingAtNight() throws IOException {
     site.begin();
     backUpEverywhere(site.all());
@@ -75,7 +77,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aDirectoryBesideTheMistypedOneCountsWithoutAnyBackupOfThatMachine() throws IOException {
     site.begin();
     site.write("newer");
@@ -92,7 +94,7 @@ public class WrongSettingsIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Slow
+  @Tag("release")
   void theDirectoryInTheStartCommandCountsWhereverItIs(boolean hasOldCopy) throws IOException {
     site.begin();
     m2.kill();
@@ -115,7 +117,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aLogThatTheConfigurationDoesNotNameIsFound() throws IOException {
     m1.keepWalApart();
     site.begin();
@@ -132,7 +134,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCopiedNameRemovesNobody() throws IOException {
     site.size = 5;
     site.add("m4");
@@ -152,7 +154,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aBackupThatMayNotReadTheDataRaisesNoAlarm() throws IOException {
     Site.assumeProgram("setpriv");
     List<String> unprivileged =
@@ -173,7 +175,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aStopThatFailsIsShown() throws IOException {
     site.begin();
     site.lose(m3);
@@ -188,7 +190,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aStopThatLeavesItsMemberRunningEndsTheRecovery() throws IOException {
     loseAllButTheFirst();
     Path failing =
@@ -206,7 +208,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void doctorTellsOfTheOtherMachinesAndOfAnOpenPlan() {
     site.begin();
     site.backup(m2);
@@ -223,7 +225,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRepositoryOnEachMachinesOwnDiskIsAnAlarm() throws IOException {
     site.all()
         .forEach(box -> box.otherRepository = Optional.of("file:" + box.home.resolve("repo")));
@@ -244,7 +246,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void everySettingIsHeldAgainstTheMemberAndNoCommandIsRun() throws IOException {
     site.begin();
     backUpEverywhere(site.all());
@@ -288,7 +290,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("soak")
   void aFlagThatWouldSplitTheClusterAtEachStartIsAnAlarm() throws IOException {
     site.size = 1;
     site.begin();
@@ -301,7 +303,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void doctorWarnsOfAClockThatIsBehind() {
     site.begin();
     site.write("later");
@@ -331,7 +333,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aCommandThatCannotRunIsFoundBeforeAnythingIsStoppedOrRemoved() throws IOException {
     site.begin();
     long third = m3.header().getMemberId();
@@ -359,7 +361,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void theBackupsOfAnotherServerWithTheSameFlagsAreNotRecoveredHere() throws IOException {
     String own = m1.id;
     Optional<String> staging = Optional.of("file:" + site.folder.resolve("staging"));
@@ -386,7 +388,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aMemberThatStopsDuringABackupRunIsNotMisconfigured() throws IOException {
     site.begin();
     Settings settings = m1.settings();
@@ -414,7 +416,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aRecoveryOntoNewMachinesGivesTimeToEditTheEndpoints() throws IOException {
     site.begin();
     site.lose(m2, m3);
@@ -443,7 +445,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aBackupRightAfterAnEditMakesTheAgentUseTheNewSettings() throws IOException {
     site.size = 1;
     site.every = "1h";
@@ -463,7 +465,7 @@ public class WrongSettingsIT extends Scenarios {
   }
 
   @Test
-  @Slow
+  @Tag("release")
   void aWipedDiskIsNoWrongSetting() throws IOException {
     site.begin();
     backUpEverywhere(site.all());

@@ -462,6 +462,11 @@ public final class Box {
     return kind.programs().etcdctl(List.of((words + " --endpoints " + clientUrl).split(" ")));
   }
 
+  /// Runs the `etcdutl` of its release, or `etcdctl` before 3.5. It must succeed.
+  public void etcdutl(String words) {
+    kind.programs().offlineTool(List.of(words.split(" "))).requireSuccess();
+  }
+
   public void addUser(String user) {
     change(
         Rpc.USER_ADD,

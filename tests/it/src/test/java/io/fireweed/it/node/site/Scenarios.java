@@ -20,9 +20,12 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Gives each test three machines on which nothing runs yet. If its last command has ended with
 /// exit code 0, the cluster must then have the [FinalKeys].
+@Execution(ExecutionMode.CONCURRENT)
 @ExtendWith(Scenarios.KeysAtTheEnd.class)
 public abstract class Scenarios {
   public Site site;
@@ -45,7 +48,7 @@ public abstract class Scenarios {
     on(
         new Site(
             folder,
-            Kind.valueOf(System.getProperty("node.members", "GO_3_4")),
+            Kind.valueOf(System.getProperty("node.members", Kind.GO.name())),
             Site.Form.valueOf(System.getProperty("node.form", "LOOPBACK"))));
   }
 
@@ -58,10 +61,15 @@ public abstract class Scenarios {
 
   /// Goes on with new machines.
   public void anew() throws IOException {
+    anew(site.kind);
+  }
+
+  /// Goes on with new machines, for a scenario that is about one release.
+  public void anew(Kind kind) throws IOException {
     site.requireKeysAfterSuccess();
     site.close();
     new LocalDisk().deleteTree(site.folder);
-    on(new Site(site.folder, site.kind, site.form));
+    on(new Site(site.folder, kind, site.form));
   }
 
   /// Leaves `m1` running alone, with writes that the backups lack.
@@ -168,8 +176,7 @@ public abstract class Scenarios {
             .collect(Collectors.joining(","));
     Box first = boxes.getFirst();
     Call call =
-        first.fireweed(
-            "restore %s --members %s --format 3.4 --output-dir %s".formatted(point, members, out));
+        first.fireweed("restore %s --members %s --output-dir %s".formatted(point, members, out));
     // Some operators here go on although their own stopped member has later writes.
     call.ends(call.exitCode() != 0 && call.text().contains("missing: " + first.data) ? 3 : 0);
     for (Box box : boxes) {

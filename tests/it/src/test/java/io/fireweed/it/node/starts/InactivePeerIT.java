@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.fireweed.client.Endpoint;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.TcpRelay;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -18,19 +18,22 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Upstream's leader counts a connected peer as inactive for good if a request to it fails after
 /// the streams are open again, as one to a pod's former address does. It then adds no member.
-@Slow
+@Tag("guards")
+@Tag("release")
 class InactivePeerIT extends Scenarios {
   private static final String STREAM_OPENED = "established TCP streaming connection";
   private static final int STREAMS_OF_A_PEER = 4;
 
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5", "GO_3_6", "GO_3_7"})
+  @ReleaseCases(4)
   void aMemberJoinsAlthoughTheLeaderCountsAPeerAsInactive(Kind kind, @TempDir Path folder)
       throws IOException {
     site.close();

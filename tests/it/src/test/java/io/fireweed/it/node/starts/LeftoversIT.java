@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
@@ -23,13 +22,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every directory that a machine still has of its member is held against the cluster that goes on:
 /// wherever it was moved, and whatever is left of it.
-@Slow
+@Tag("guards")
+@Tag("release")
 class LeftoversIT extends Scenarios {
   private Call join(Box box) {
     return box.node("join --peer-urls " + box.peerUrl);
@@ -75,6 +76,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aLastWriteThatIsNotNotedAsCommittedCountsBesideAForcedCluster() {
     site.begin();
     m1.kill();
@@ -86,6 +88,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aCompactionDoesNotHideThatAForcedClusterLacksAWrite() {
     site.begin();
     m1.kill();
@@ -118,6 +121,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aWriteOverAKeyShowsAfterACompaction() {
     site.begin();
     site.all().forEach(Box::kill);
@@ -135,6 +139,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRecoveryFindsAMemberFolderThatWasRenamed() throws IOException {
     site.size = 1;
     site.begin();
@@ -150,6 +155,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRecoveryFindsTheDirectoryOfAnotherClusterOnWhichThisMemberRan() throws IOException {
     site.size = 1;
     site.begin();
@@ -166,6 +172,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aShorterDirectoryBesideTheReportedOneIsComparedToo() throws IOException {
     site.size = 1;
     site.begin();
@@ -249,6 +256,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aLateMachineTellsOfWhatItHasBackedUp() throws IOException {
     site.begin();
     Path copy = site.folder.resolve("copy");
@@ -291,6 +299,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void oneChangeOfUsersDoesNotHideAnother() {
     forceALaggingMember(box -> box.addUser("hired"));
     m1.addUser("other");
@@ -302,6 +311,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void oldCopiesThatLackOnlyUsersAreNotJoined() {
     site.begin();
     site.all().forEach(Box::kill);
@@ -318,6 +328,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aMemberIsComparedWhileItsPlanIsStillOpen() throws IOException {
     site.begin();
     site.lose(m1, m2, m3);
@@ -356,6 +367,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aForcedDiskBehindTheBackupsIsComparedWithTheirRows() throws IOException {
     site.begin();
     site.all().forEach(Box::kill);
@@ -389,8 +401,7 @@ class LeftoversIT extends Scenarios {
     site.all().forEach(Box::kill);
     Path out = site.folder.resolve("out");
     m1.fireweed(
-            "restore @rev:5 --format 3.4 --members %s --output-dir %s"
-                .formatted(site.initialCluster(m1), out))
+            "restore @rev:5 --members %s --output-dir %s".formatted(site.initialCluster(m1), out))
         .ends(0);
     site.expectLost("segment");
     for (Box box : List.of(m1, m2)) {
@@ -416,7 +427,7 @@ class LeftoversIT extends Scenarios {
     site.all().forEach(Box::kill);
     for (Box box : List.of(m1, m2)) {
       box.wipe();
-      etcdctl(
+      box.etcdutl(
           "snapshot restore %s --name %s --data-dir %s --initial-cluster %s --initial-advertise-peer-urls %s"
               .formatted(snapshot, box.name, box.data, site.initialCluster(box), box.peerUrl));
       box.start();
@@ -472,6 +483,7 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aForcedClusterThatLacksOnlyAuthEnableIsNotJoined() {
     site.begin();
     m1.addUser("root");

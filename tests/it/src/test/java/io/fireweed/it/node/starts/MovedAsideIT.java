@@ -2,7 +2,7 @@ package io.fireweed.it.node.starts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -14,13 +14,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whichever command starts a member, it looks at what the operator has moved out of its way.
-@Slow
+@Tag("guards")
+@Tag("release")
 class MovedAsideIT extends Scenarios {
   private static void moveAsideFor(Box box, Path other) {
     box.noteCommitted();
@@ -39,9 +41,7 @@ class MovedAsideIT extends Scenarios {
 
   private Path restored(String point) {
     Path out = site.folder.resolve("out");
-    m1.fireweed(
-            "restore %s --format 3.4 --members m1=%s --output-dir %s"
-                .formatted(point, m1.peerUrl, out))
+    m1.fireweed("restore %s --members m1=%s --output-dir %s".formatted(point, m1.peerUrl, out))
         .ends(0);
     return out.resolve("m1");
   }
@@ -53,6 +53,7 @@ class MovedAsideIT extends Scenarios {
     "@latest, put paid v",
     "@latest --token etcd-cluster, put paid v"
   })
+  @ReleaseCases(4)
   void aStartIsRefusedBesideLaterKeysOrUsers(String source, String change) {
     site.size = 1;
     site.begin();
@@ -116,6 +117,7 @@ class MovedAsideIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aPlanDoesNotPassOverARestoredClusterThatHasOnlyChangedUsers() throws IOException {
     runARestoredClusterWithoutBackups("user add alice:x");
     moveAsideFor(m1, Files.createDirectory(m1.home.resolve("empty")));
@@ -257,6 +259,7 @@ class MovedAsideIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"start", "recover"})
+  @Tag("soak")
   void aDirectoryIsFoundInTheFolderThatItWasMovedInto(String verb) throws IOException {
     site.size = 1;
     site.begin();
@@ -286,6 +289,7 @@ class MovedAsideIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aLinkToADiskThatIsNotMountedIsNamed() throws IOException {
     site.size = 1;
     site.begin();
@@ -302,6 +306,7 @@ class MovedAsideIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("soak")
   void theTargetOfALinkIsFoundWhenTheLinkIsGone(boolean isOfTheLog) throws IOException {
     site.size = 1;
     if (isOfTheLog) {
@@ -336,6 +341,7 @@ class MovedAsideIT extends Scenarios {
     "snap, old/2026/12/snap",
     "snap/db, ../../db.bak"
   })
+  @ReleaseCases(1)
   void aDbIsFoundUnderAnyNameInOrBesideTheDataDirectory(String from, String to) throws IOException {
     site.size = 1;
     site.begin();
@@ -402,6 +408,7 @@ class MovedAsideIT extends Scenarios {
 
   @ParameterizedTest
   @CsvSource({"., ../old/etcd-1229", "member, ../old/member.bak", "member, lost+found/#1234"})
+  @Tag("soak")
   void aDirectoryIsFoundWhenItWasBothMovedAndRenamed(String from, String to) throws IOException {
     site.size = 1;
     site.etcdFlags = "--backend-batch-interval 1h";
@@ -471,6 +478,7 @@ class MovedAsideIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"at", "ignored", "moved", "restored"})
+  @ReleaseCases({1, 4})
   void membersThatOnlyAnUnusedDirectoryListsAreAsked(String how) throws IOException {
     site.size = 1;
     site.etcdFlags = "--backend-batch-limit 1";

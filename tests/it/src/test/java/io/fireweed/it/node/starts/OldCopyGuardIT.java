@@ -2,7 +2,6 @@ package io.fireweed.it.node.starts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -17,10 +16,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The guard refuses an old copy of a member's directory, and nothing that only looks like one.
-@Slow
+@Tag("guards")
+@Tag("release")
 class OldCopyGuardIT extends SuccessorScenarios {
   private static void requireAllowed(Box box) {
     assertThat(box.node("guard").ends(0).text()).isEmpty();
@@ -160,6 +161,7 @@ class OldCopyGuardIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void anAcceptedStartIsAllowedFromThenOnAndALaterRollbackIsNot() {
     beginAlone();
     rollBackTheOnlyMember();
@@ -219,6 +221,7 @@ class OldCopyGuardIT extends SuccessorScenarios {
   }
 
   @Test
+  @Tag("soak")
   void aMachineThatCannotReachTheRepositoryInTimeStarts() throws IOException {
     beginAlone();
     rollBackTheOnlyMember();

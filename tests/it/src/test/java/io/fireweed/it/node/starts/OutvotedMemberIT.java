@@ -6,7 +6,6 @@ import io.fireweed.api.rpc.MemberUpdateRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -19,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `m2` and `m3` run on old copies, and only `m1` has the writes that they have lost.
-@Slow
+@Tag("guards")
+@Tag("release")
 class OutvotedMemberIT extends Scenarios {
   private static final String LACK = "has no quorum, and has writes";
 

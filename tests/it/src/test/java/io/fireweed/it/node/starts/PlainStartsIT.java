@@ -7,9 +7,9 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
+import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -23,13 +23,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that are started as they are, with `node start` or behind the guard, where a recovery or
 /// a join was due.
-@Slow
+@Tag("guards")
+@Tag("release")
 class PlainStartsIT extends Scenarios {
   /// Only the disk of `m1` has the key `paid`; `m2` is wiped, and `m3` is behind.
   private void leaveOneCopy() throws IOException {
@@ -51,6 +53,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theGuardRefusesAnEmptyMemberThatWasBackedUpUntilItIsAddedAnew() throws IOException {
     site.begin();
     site.backup(m2);
@@ -80,6 +83,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void onlyTheNewestBackupTellsWhereAMemberHasItsData() throws IOException {
     site.begin();
     Path old = m1.data;
@@ -153,7 +157,7 @@ class PlainStartsIT extends Scenarios {
     m3.fireweed(
             "restore "
                 + site.repository
-                + "@latest --format 3.4 --members m3="
+                + "@latest --members m3="
                 + m3.peerUrl
                 + " --output-dir "
                 + restored)
@@ -242,6 +246,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDirectoryIsNotStartedInAClusterThatLacksItsUsers() throws IOException {
     site.begin();
     List<Path> images = copiesOfTheOthers();
@@ -256,6 +261,7 @@ class PlainStartsIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(strings = {"start", "join", "join --directory ignore"})
+  @Tag("soak")
   void aMemberIsNotStartedWithTheForceFlagBesideAQuorum(String verb) {
     site.begin();
     m3.kill();
@@ -276,6 +282,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDirectoryIsNotStartedInAClusterThatLacksItsWrites() throws IOException {
     site.begin();
     List<Path> images = copiesOfTheOthers();
@@ -319,6 +326,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void theGuardRefusesAnEmptyMemberAfterADiskHasReportedLaterWrites() throws IOException {
     leaveOneCopy();
     reportAndCancel();
@@ -336,6 +344,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aDamagedReportDoesNotBlindTheGuard() throws IOException {
     leaveOneCopy();
     reportAndCancel();
@@ -380,7 +389,7 @@ class PlainStartsIT extends Scenarios {
     for (Box box : List.of(m1, m2)) {
       box.wipe();
       Site.run(
-          box.kind.programs().etcdctl(),
+          box.kind.programs().etcdutl().orElse(box.kind.programs().etcdctl()),
           "snapshot",
           "restore",
           snapshot,
@@ -441,8 +450,10 @@ class PlainStartsIT extends Scenarios {
     m1.node("start").ends(0);
   }
 
+  /// etcd 3.7 takes its members from the db, so it finds no quorum with this one.
   @Test
   void aDbFromBeforeARecoveryIsNotTheRecoveredCluster() throws IOException {
+    anew(Kind.GO_3_4);
     site.size = 1;
     site.begin();
     Path nightly = site.folder.resolve("nightly.db");
@@ -466,6 +477,7 @@ class PlainStartsIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("soak")
   void anOldCopyOfALoneMemberIsNotStartedBelowWhatIsWithinReach(boolean isSaved)
       throws IOException {
     site.size = 1;
@@ -517,7 +529,7 @@ class PlainStartsIT extends Scenarios {
     m1.etcdctl("snapshot save " + snapshot).requireSuccess();
     site.write("paid");
     m1.noteCommitted();
-    m1.etcdctl("snapshot restore %s --data-dir %s".formatted(snapshot, restored)).requireSuccess();
+    m1.etcdutl("snapshot restore %s --data-dir %s".formatted(snapshot, restored));
     m1.kill();
     String part = isLogApart ? "member" : "member/snap/db";
     Site.run("rm", "-r", m1.data.resolve(part));
@@ -532,6 +544,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRestoredClusterIsNotTakenWhileAnOldMemberShowsLaterWrites() {
     site.begin();
     site.write("paid");
@@ -575,6 +588,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRestoredClusterIsNotTakenWhileItsOriginServesAtAnotherAddress() {
     site.size = 1;
     site.begin();
@@ -590,6 +604,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void machinesThatHaveEachRestoredOnlyThemselvesStartOneClusterAtMost() {
     site.begin();
     site.all().forEach(Box::wipe);
@@ -605,6 +620,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void aRestoredClusterIsNotStartedBesideTheSuccessorOfItsOrigin() {
     site.size = 1;
     site.begin();
@@ -619,6 +635,7 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  @Tag("soak")
   void membersThatTheBackupsSawForcedOutAreNotStarted() {
     site.begin();
     site.all().forEach(Box::kill);

@@ -22,10 +22,12 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A base whose snapshot is compressed while it arrives.
+@Tag("backup")
 class EarlyCompressionTest {
   private static final int FIRST_BYTES = 7 << 20;
 

@@ -22,12 +22,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What the checksum and the digest of a base each show.
+@Tag("backup")
 class UnpackedBaseTest {
   private static final String WRONG_DB = "sha256 of the snapshot expected";
 

@@ -3,8 +3,10 @@ package io.fireweed.archive.point.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class QuotaCheckTest {
   private final QuotaCheck check = new QuotaCheck(Optional.of(1000L));
 

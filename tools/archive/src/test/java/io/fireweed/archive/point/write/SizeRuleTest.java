@@ -6,11 +6,13 @@ import io.fireweed.archive.point.replay.Scratch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("backup")
 class SizeRuleTest {
   private static final long MEGABYTE = 1_000_000;
 

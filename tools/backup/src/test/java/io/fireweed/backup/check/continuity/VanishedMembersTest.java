@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("backup")
 class VanishedMembersTest {
   @ParameterizedTest
   @CsvSource({"12345, 123, 2", "123, 1, 2", "12, 1, 1", "123, 12, 0", "12345, 126, 0", "1, 1, 0"})

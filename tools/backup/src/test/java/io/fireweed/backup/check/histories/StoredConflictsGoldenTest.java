@@ -16,10 +16,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A conflict that an earlier run has stored must outlast an upgrade.
+@Tag("backup")
 class StoredConflictsGoldenTest {
   private static final String OTHER = "00000000000000bb";
 

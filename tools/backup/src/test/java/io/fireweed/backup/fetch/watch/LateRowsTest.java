@@ -8,8 +8,10 @@ import io.fireweed.format.schema.RevisionKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class LateRowsTest {
   private final LateRows late = new LateRows(0);
 

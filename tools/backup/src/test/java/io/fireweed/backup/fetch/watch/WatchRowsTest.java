@@ -8,8 +8,10 @@ import io.fireweed.format.fault.NewerEtcdException;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.ProtoWriter;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("backup")
 class WatchRowsTest {
   @Test
   void anUnknownKindOfEventIsNotStoredAsAPut() {
