@@ -1,6 +1,5 @@
 package io.fireweed.recovery.guard;
 
-import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
@@ -25,6 +24,7 @@ import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.saved.OtherClusterNames;
 import io.fireweed.recovery.saved.OtherRepository;
+import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -110,7 +110,7 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
   /// has seen this member in this very directory.
   ///
   /// @param stored reads the heads in the repositories; called only if the work directory has no
-  ///   head of this member
+  ///   head of this member, or if nobody can log in
   public Optional<RefusedException> findObjection(Supplier<List<Head>> stored) throws IOException {
     if (!isEmpty()) {
       return Optional.empty();
@@ -118,7 +118,7 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
     Optional<Head> last = findLast(keptHeads()).or(() -> findLast(stored.get()));
     Optional<LastSeenMember> seen =
         last.flatMap(LastSeenMember::find).filter(one -> one.place().equals(machine.place()));
-    if (seen.isEmpty() || mayBeNew(seen.get(), last.orElseThrow())) {
+    if (seen.isEmpty() || mayBeNew(seen.get(), last.orElseThrow(), stored)) {
       return Optional.empty();
     }
     boolean wasAlone =
@@ -148,15 +148,17 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
   /// After `etcdctl member add`, a member has no name until it has started.
   ///
   /// A cluster that grows from one member to two has no quorum until the new member starts, so
-  /// nobody can log in. If that cluster also requires a login for its member list, the guard must
-  /// allow the start.
-  private boolean mayBeNew(LastSeenMember seen, Head last) {
+  /// nobody can log in. If that cluster also requires a login for its member list, the peer ports
+  /// are asked. If they do not answer either, the guard must allow the start.
+  private boolean mayBeNew(LastSeenMember seen, Head last, Supplier<List<Head>> stored) {
     ClientOptions options = KnownEndpoint.clientOf(machine.cluster(), last);
     try {
       return listingOf(options.withoutLogin(), seen) == Listing.NEW;
     } catch (RefusedException wantsLogin) {
       try {
-        return listingOf(options, seen) != Listing.NOT_NEW;
+        Listing listing = listingOf(options, seen);
+        return (listing == Listing.UNKNOWN ? listingOfPeers(options, seen, stored.get()) : listing)
+            != Listing.NOT_NEW;
       } catch (Fault | IOException unasked) {
         return false;
       }
@@ -177,26 +179,48 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
     Network network = new SocketNetwork();
     try (ClientProbe probe =
         new ClientProbe(network, options, List.of(), ClientProbe.Wait.BRIEFLY)) {
-      Listing listing = Listing.UNKNOWN;
-      for (ClientProbe.Responder responder : probe.responders()) {
-        for (Member member : responder.members()) {
-          if (isNewHere(member, seen, network)) {
-            listing = Listing.NEW;
-          } else if (listing == Listing.UNKNOWN) {
-            listing = Listing.NOT_NEW;
-          }
-        }
-      }
-      return listing;
+      return listingAmong(
+          probe.responders().stream()
+              .flatMap(responder -> responder.members().stream())
+              .map(member -> new Listed(ClientProbe.peerOf(member), member.getName()))
+              .toList(),
+          seen,
+          network);
     }
   }
 
-  private static boolean isNewHere(Member member, LastSeenMember seen, Network network) {
-    if (!member.getName().isEmpty()) {
-      return false;
+  /// Asks where the other machines' backups have seen their members.
+  private static Listing listingOfPeers(
+      ClientOptions options, LastSeenMember seen, List<Head> heads) throws IOException {
+    Network network = new SocketNetwork();
+    List<String> urls =
+        heads.stream()
+            .flatMap(head -> LastSeenMember.find(head).stream())
+            .flatMap(other -> other.peerUrls().stream())
+            .toList();
+    return listingAmong(
+        network.askPeerPorts(urls, options, _ -> {}).stream()
+            .flatMap(answer -> answer.cluster().members().stream())
+            .map(row -> new Listed(Peer.of(row), row.name()))
+            .toList(),
+        seen,
+        network);
+  }
+
+  /// @param name empty until the member has started
+  private record Listed(Peer peer, String name) {}
+
+  private static Listing listingAmong(List<Listed> members, LastSeenMember seen, Network network) {
+    if (members.isEmpty()) {
+      return Listing.UNKNOWN;
     }
-    return member.getPeerURLsList().equals(seen.peerUrls())
-        || network.isLocal(ClientProbe.peerOf(member));
+    List<String> ownUrls = seen.peerUrls().stream().sorted().toList();
+    return members.stream()
+            .filter(member -> member.name().isEmpty())
+            .map(Listed::peer)
+            .anyMatch(peer -> peer.peerUrls().equals(ownUrls) || network.isLocal(peer))
+        ? Listing.NEW
+        : Listing.NOT_NEW;
   }
 
   private RefusedException refusal(String evidence, Advice hint) {

@@ -124,6 +124,9 @@ class PlainStartsIT extends Scenarios {
     site.clusterSettings = ", user: 'root:x'";
     m2.wipe();
     m2.node("guard").ends(4, Code.DATA_DIR_EMPTY);
+    // Without a quorum nobody can log in, and the peer port of m1 still has the member list.
+    m3.kill();
+    m2.node("guard").ends(4, Code.DATA_DIR_EMPTY);
     site.all().forEach(Box::kill);
     site.etcdFlags = "--force-new-cluster";
     m1.start();
