@@ -506,7 +506,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <argLine>-Xmx3g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 ${test.jvm.args}</argLine>
+            <argLine>-Xmx3g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 -Dtier=${tier} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>
@@ -515,7 +515,6 @@
             <systemPropertiesFile>${maven.multiModuleProjectDirectory}/tests/junit.properties</systemPropertiesFile>
             <systemPropertyVariables>
               <fireweed.root>${maven.multiModuleProjectDirectory}</fireweed.root>
-              <tier>${tier}</tier>
               <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
@@ -739,6 +738,31 @@
         <test.jvm.args></test.jvm.args>
         <test.limit>45 m</test.limit>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>known-areas</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>groups</property>
+                      <regex>((rules|formats|server|durability|cluster|tools|stores|backup|restore|undo|recovery|guards|operation|manual|packages|rollout|kubeadm|chart),?)+</regex>
+                      <regexMessage>-Dgroups takes areas, separated by commas; CONTRIBUTING.md lists them</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>first</id>

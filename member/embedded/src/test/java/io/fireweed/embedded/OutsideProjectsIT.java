@@ -102,11 +102,13 @@ class OutsideProjectsIT {
   }
 
   @Test
+  @Tag("soak")
   void itStandsBeforeJUnit5AndJetcd() throws IOException {
     maven("JetcdTest", "", ours() + xml(JUNIT_5, JETCD));
   }
 
   @Test
+  @Tag("soak")
   void itsBomLeavesAnOlderGrpcAndNettyAlone() throws IOException {
     String processor = System.getProperty("os.arch").equals("aarch64") ? "aarch_64" : "x86_64";
     String epoll =
@@ -121,6 +123,7 @@ class OutsideProjectsIT {
   }
 
   @Test
+  @Tag("soak")
   void itServesTestNgWithoutJUnitAndLogsToSlf4j1() throws IOException {
     String theirs = xml("org.slf4j:slf4j-simple:1.7.36", "org.testng:testng:7.12.0");
 
@@ -128,6 +131,7 @@ class OutsideProjectsIT {
   }
 
   @Test
+  @Tag("soak")
   void gradleTakesTheLinesOfTheManual() throws IOException {
     assumeTrue(
         Stream.of(System.getenv("PATH").split(":"))

@@ -3,6 +3,7 @@ package io.fireweed.it.backup;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.fixtures.TestTier;
@@ -43,6 +44,7 @@ class RoundsIT {
   @ParameterizedTest
   @EnumSource
   @Tag("release")
+  @ReleaseCases({1, 3, 5, 11, 13, 15})
   void withAgentsToo(Trouble trouble) throws IOException {
     assumeTrue(AgentRound.knows(trouble), "this fault is injected only into runs of a timer");
     prepare(trouble);

@@ -47,7 +47,7 @@ class BehindMemberIT {
 
   @ParameterizedTest
   @MethodSource("pairs")
-  @ReleaseCases({2, 3})
+  @ReleaseCases(3)
   void whoWasAwayAndWhoIsNewComeBySnapshot(List<Kind> pair) {
     Kind sender = pair.getFirst();
     Kind receiver = pair.getLast();

@@ -68,6 +68,7 @@ class DowngradeIT {
 
   /// Upstream's members would have to be replaced by 3.6 between the two steps.
   @Test
+  @Tag("soak")
   void membersOfOursGoDownTwoReleasesWithoutTheOneBetween() {
     GO_3_5.programs();
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
@@ -92,6 +93,7 @@ class DowngradeIT {
   }
 
   @Test
+  @Tag("soak")
   void aSecondStepIsRefusedBesideAnUpstreamMemberThatHasNotMadeTheFirst() {
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS, GO_3_7))) {
       lower(cluster, "3.6");

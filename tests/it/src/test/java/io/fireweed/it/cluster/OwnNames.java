@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/// Namespaces in which loopback is the only network, and names are what a test says. For the slow
-/// tier alone: a mount namespace pins the mounts of the tests beside it.
+/// Namespaces in which loopback is the only network, and names are what a test says.
 public final class OwnNames {
   /// Where a name server that is started inside is asked.
   public static final int DNS_PORT = 53;

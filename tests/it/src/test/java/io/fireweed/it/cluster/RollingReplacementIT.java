@@ -50,6 +50,7 @@ class RollingReplacementIT {
   /// The member is removed and an empty one added.
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("soak")
   void membersAreReplacedByEmptyOnes(Kind etcd, Kind other) {
     replaceAll(
         etcd,

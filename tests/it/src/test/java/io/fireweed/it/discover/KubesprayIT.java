@@ -81,6 +81,7 @@ class KubesprayIT {
   }
 
   @Test
+  @Tag("soak")
   void theAgentSavesLaterKeysAndInitNamesTheOtherFiles() throws IOException {
     machine.run(INIT);
     startKubernetesWithASecret();
@@ -109,6 +110,7 @@ class KubesprayIT {
   }
 
   @Test
+  @Tag("soak")
   void anApiServerOnAnotherMachineIsSavedByThePrintedConfiguration() throws IOException {
     startKubernetesWithASecret();
     machine.run(

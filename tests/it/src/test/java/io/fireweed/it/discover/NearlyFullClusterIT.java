@@ -61,6 +61,7 @@ class NearlyFullClusterIT {
   }
 
   @Test
+  @Tag("soak")
   void aMemberThatJoinsOnANewDiskRunsAsItsUser() {
     machine.run("etcdctl put greeting hello");
     setUpBackups(List.of(3));

@@ -60,6 +60,7 @@ class OneEventIT {
   }
 
   @Test
+  @Tag("soak")
   void theDiskOfAMemberThatNoSettingNamesCountsUntilThereIsASecondCopy() throws IOException {
     unmountTheBackupDisk();
     machine.startUnit("etcd", ETCD);
@@ -119,6 +120,7 @@ class OneEventIT {
   }
 
   @Test
+  @Tag("soak")
   void keysThatCannotBeSavedRaiseAnAlarmUnlessTheyAreElsewhere() throws IOException {
     machine.startUnit("etcd", ETCD);
     machine.write(CONFIGURATION, BY_HAND);

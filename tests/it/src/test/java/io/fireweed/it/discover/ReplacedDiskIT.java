@@ -66,6 +66,7 @@ class ReplacedDiskIT {
   }
 
   @Test
+  @Tag("soak")
   void theUserOfAScriptIsKnownFromTheBackups() throws IOException {
     // A hardened unit has a mount namespace too, and is no container.
     machine.write("/run/etcd.sh", inMountNamespace("true", "etcd", "etcd"));
@@ -79,6 +80,7 @@ class ReplacedDiskIT {
   }
 
   @Test
+  @Tag("soak")
   void theUserOfAContainerKeepsItsNumber() throws IOException {
     machine.write(
         "/run/etcd.sh", inMountNamespace("mount --bind /dev/null /etc/passwd", "61001", "61002"));
@@ -119,6 +121,7 @@ class ReplacedDiskIT {
   }
 
   @Test
+  @Tag("soak")
   void anEtcdThatAScriptStartsOnAnotherDirectoryIsNamedAndStopped() throws IOException {
     machine.write("/run/etcd.sh", "exec etcd --data-dir /mnt/data/etcd\n");
     startAndBackUp();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// or not at all: the durable mark tells how far the log went, right up to the kill. An etcd drops
 /// what follows a hole and says nothing, so it is not asked.
 @Tag("durability")
-@Tag("release")
+@Tag("soak")
 class DamagedLogIT {
   private static final int SECTOR = 512;
   private static final int ROUNDS = TestTier.rounds(5, 20);

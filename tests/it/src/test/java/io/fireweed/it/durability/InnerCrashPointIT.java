@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// comes up: at the first calls of each kind that changes the disk there; in a soak with
 /// `-Dtimes=4` at all.
 @Tag("durability")
-@Tag("release")
+@Tag("soak")
 class InnerCrashPointIT {
   private static final int POINTS_MAX = TestTier.rounds(3, 15);
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A lone member whose disk takes its time, or stands still for a while. There is nobody to hand
 /// the lead to: calls wait or time out, nothing is lost, and it goes on when the disk does.
 @Tag("durability")
-@Tag("release")
+@Tag("soak")
 class SlowDiskIT {
   private static final int LIFE_MILLIS = TestTier.rounds(20_000, 20_000);
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A salvage killed at random moments.
 @Tag("tools")
-@Tag("release")
+@Tag("soak")
 class KilledSalvageIT {
   private static final int KILLS = TestTier.rounds(10, 40);
 

@@ -60,6 +60,7 @@ class FleetIT {
   }
 
   @Test
+  @Tag("soak")
   void twentyClustersAreRestoredWithEqualValuesAfterOneHungAndSomeCameAndWent() throws Exception {
     FleetMachine machine = new FleetMachine(root, "listen: 127.0.0.1:" + port);
     List<String> names = IntStream.range(0, 20).mapToObj("c%02d"::formatted).toList();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Each lap has two of each, so the ten laps of the soak are twenty rounds. The objects stay from
 /// lap to lap, so the garbage collector has seen each owner die before.
 @Tag("undo")
-@Tag("release")
+@Tag("soak")
 class PutBackRoundsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 

@@ -53,7 +53,7 @@ class CheckoutLauncherIT {
 
   /// Each of the later builds takes some twenty seconds.
   @Test
-  @Tag("release")
+  @Tag("soak")
   void firstCallBuildsOnceAndNewerSourcesBuildAgain() throws IOException {
     Path root = folder.resolve("a checkout");
     copy(Checkout.root(), root);

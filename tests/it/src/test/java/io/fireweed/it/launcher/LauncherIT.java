@@ -110,7 +110,7 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("release")
+  @Tag("soak")
   void replacedJarIsSeenUnderAnOldArchive() throws Exception {
     Path old = release.awaitArchive();
     assertCleanRun(version(), "one version\n");
@@ -125,7 +125,7 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("release")
+  @Tag("soak")
   void damagedArchiveIsPassedOver() throws Exception {
     Path archive = release.awaitArchive();
     byte[] good = Files.readAllBytes(archive);
@@ -166,7 +166,7 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("release")
+  @Tag("soak")
   void firstCallsAtTheSameTimeAllSucceed() throws Exception {
     List<Started> started = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -182,7 +182,7 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("release")
+  @Tag("soak")
   void aPipeEndsWhileTheArchiveIsStillBeingMade() throws Exception {
     // The training begins by unpacking its sample.
     Path gzip = Files.createDirectory(folder.resolve("tools")).resolve("gzip");

@@ -54,6 +54,7 @@ class PackagesIT {
   }
 
   @Test
+  @Tag("soak")
   void toolsRestoreADebianEtcdThatTheirInstallationLeftRunning() throws IOException {
     machine.run(DEBIANS);
     String pid = machine.run(PID);
@@ -180,6 +181,7 @@ class PackagesIT {
   }
 
   @Test
+  @Tag("soak")
   void dataAndSettingsOutliveTheWayFromDebiansEtcdAndBack() throws IOException {
     machine.run(DEBIANS);
     follow(InstallPage.CONFIGURE);
@@ -234,6 +236,7 @@ class PackagesIT {
   }
 
   @Test
+  @Tag("soak")
   void cacheIsUsedWhereverItIsWholeAndNowhereElse() throws IOException {
     follow(InstallPage.TARBALL);
     machine.run("cp -a /opt/fireweed '/opt/a copy'");

@@ -154,6 +154,7 @@ class ReleaseIT {
   }
 
   @Test
+  @Tag("soak")
   void oneCommandStartsTheUnitThatKeepsAndDrillsACopy() throws IOException {
     try (MachineRoom room = new MachineRoom(folder)) {
       SystemdMachine machine = bootWithEtcd(room);

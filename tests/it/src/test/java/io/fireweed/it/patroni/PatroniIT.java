@@ -3,6 +3,7 @@ package io.fireweed.it.patroni;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.it.Page;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
@@ -111,6 +112,7 @@ class PatroniIT extends Scenarios {
   /// By its lease alone, a leader key with `ttl: 900` looks like data.
   @ParameterizedTest
   @ValueSource(ints = {60, 900})
+  @ReleaseCases(1)
   void goingBackInTimeKeepsThePrimaryAndItsCommits(int ttlSeconds) throws IOException {
     failOver(ttlSeconds);
     String life = pg2.value(LIFE);

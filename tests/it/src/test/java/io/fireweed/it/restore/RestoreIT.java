@@ -9,6 +9,7 @@ import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -40,7 +41,8 @@ class RestoreIT {
   @TempDir Path temporary;
 
   @ParameterizedTest
-  @CsvSource({"3.4, 3.4", "3.5, 3.5", "3.4, 3.5", "3.5, 3.4"})
+  @CsvSource({"3.7, 3.7", "3.4, 3.4", "3.5, 3.5", "3.4, 3.5", "3.5, 3.4"})
+  @ReleaseCases(1)
   void threeMembersStartOnEtcdAndServeTheKeyspace(String from, String to) {
     EtcdPrograms source = EtcdPrograms.assume(from);
     EtcdPrograms target = EtcdPrograms.assume(to);

@@ -25,6 +25,7 @@ class AnsibleIT {
   private static final int FAILED = 2;
 
   @Test
+  @Tag("soak")
   void thePlaybooksPassTheStrictestLint(@TempDir Path folder) throws IOException {
     Controller.assume(folder, "ansible-lint")
         .run("cd fireweed; ansible-lint --offline --strict --profile production *.yml roles/*")

@@ -3,6 +3,7 @@ package io.fireweed.it.runner;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.runner.Outcome.Result;
 import java.io.PrintStream;
 import java.util.Comparator;
@@ -27,9 +28,9 @@ record Summary(List<ClassReport> reports) {
       failure.detail().lines().limit(FAILURE_LINES_SHOWN).forEach(line -> out.println("  " + line));
     }
     List<Area> untested =
-        required.stream().filter(area -> of(area).with(Result.PASSED).isEmpty()).toList();
+        required.stream().filter(area -> of(area).judging().with(Result.PASSED).isEmpty()).toList();
     for (Area area : untested) {
-      out.println("no test of the area " + area.tag() + " has passed");
+      out.println("no scenario of the area " + area.tag() + " has passed");
       out.println("hint: install what it needs; see docs/internals/testing.md");
     }
     out.println(totals());
@@ -83,6 +84,16 @@ record Summary(List<ClassReport> reports) {
 
   private Summary of(Area area) {
     return new Summary(reports.stream().filter(one -> one.tags().contains(area.tag())).toList());
+  }
+
+  /// After the gate, the tests of the earlier tiers do not show that an area has its programs.
+  private Summary judging() {
+    return TestTier.isPastGate()
+        ? new Summary(
+            reports.stream()
+                .filter(one -> one.tags().contains("release") || one.tags().contains("soak"))
+                .toList())
+        : this;
   }
 
   private List<Outcome> with(Result result) {

@@ -59,15 +59,15 @@ final class TestRun {
     System.exit(exitCode);
   }
 
-  private static boolean run(Path folder, String subject, List<Area> areas, PrintStream terminal)
+  private static boolean run(Path folder, String code, List<Area> areas, PrintStream terminal)
       throws IOException {
     boolean isWhole = areas.isEmpty() && TestTier.isPastGate();
-    requireEtcd(isWhole ? EtcdPrograms.KNOWN : namedReleases());
+    requireEtcd(isWhole || TestTier.isSoak() ? EtcdPrograms.KNOWN : namedReleases());
+    String subject =
+        "%s, with etcd %s".formatted(code, String.join(" and ", EtcdPrograms.releases()));
     Reports reports = Reports.open(folder, subject);
     Path output = folder.resolve("output.log");
-    terminal.printf(
-        "testing %s, with etcd %s; the tests print to %s%n",
-        subject, String.join(" and ", EtcdPrograms.releases()), output);
+    terminal.printf("testing %s; the tests print to %s%n", subject, output);
     PrintStream printed = new PrintStream(new FileOutputStream(output.toFile(), true), true);
     System.setOut(printed);
     System.setErr(printed);
@@ -75,6 +75,7 @@ final class TestRun {
     Runtime.getRuntime().addShutdownHook(new Thread(run::interrupt));
     run.runRest(select(areas));
     reports.end();
+    terminal.println("tested " + subject);
     return new Summary(reports.finished())
         .print(terminal, isWhole ? List.of(Area.values()) : areas);
   }

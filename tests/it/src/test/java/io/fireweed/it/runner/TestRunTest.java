@@ -69,6 +69,7 @@ class TestRunTest {
   }
 
   @Tag("backup")
+  @Tag("release")
   static class Passing {
     @Test
     void passes() {}
@@ -128,7 +129,7 @@ class TestRunTest {
 
     assertThat(summary.print(terminal, List.of(Area.BACKUP))).isTrue();
     assertThat(summary.print(terminal, List.of(Area.BACKUP, Area.STORES))).isFalse();
-    assertThat(shown.toString(UTF_8)).contains("no test of the area stores has passed");
+    assertThat(shown.toString(UTF_8)).contains("no scenario of the area stores has passed");
     assertThat(run("b", LeftOut.class).print(terminal, List.of())).isFalse();
   }
 

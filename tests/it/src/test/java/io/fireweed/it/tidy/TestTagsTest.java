@@ -79,7 +79,8 @@ class TestTagsTest {
   }
 
   @Test
-  void theGuideAndTheNightlyWorkflowListEveryArea() {
+  void theGuideThePomAndTheNightlyWorkflowListEveryArea() {
+    assertThat(Checkout.root().resolve("pom.xml")).content().contains(String.join("|", AREAS));
     assertThat(find("(?m)^\\| `(\\w+)` \\|", Checkout.root().resolve("CONTRIBUTING.md")))
         .containsExactlyElementsOf(AREAS);
     assertThat(find("(?m)^ +- (\\w+)$", Checkout.root().resolve(".github/workflows/nightly.yml")))

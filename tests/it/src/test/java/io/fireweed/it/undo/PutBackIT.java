@@ -515,7 +515,7 @@ class PutBackIT {
   }
 
   @Test
-  @Tag("release")
+  @Tag("soak")
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void manyKeysGoBackOnASmallHeapThroughARestartOfTheMember() {
     int count = Integer.getInteger("keys", 100_000);

@@ -462,6 +462,7 @@ class PodsIT {
   }
 
   @Test
+  @Tag("soak")
   void ofTwoReleasesThatAreInstalledAtOnceOnlyOneFoundsACluster() throws Exception {
     LoopbackRelease second = newRelease("second");
     release.scale(1);
@@ -476,6 +477,7 @@ class PodsIT {
   /// As in another Kubernetes cluster, the twin has the same client URLs, and sees no member's peer
   /// port.
   @Test
+  @Tag("soak")
   void aTwinWithTheSameAddressesIsNotToldToRecover() throws Exception {
     install(1);
     LoopbackRelease twin = newRelease("twin");
@@ -493,6 +495,7 @@ class PodsIT {
   }
 
   @Test
+  @Tag("soak")
   void aPasswordWithoutAuthenticationIsAnAlarm() throws Exception {
     install(1);
     String login =
