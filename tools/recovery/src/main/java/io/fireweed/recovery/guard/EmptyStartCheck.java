@@ -157,7 +157,9 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
     } catch (RefusedException wantsLogin) {
       try {
         Listing listing = listingOf(options, seen);
-        return (listing == Listing.UNKNOWN ? listingOfPeers(options, seen, stored.get()) : listing)
+        return (listing == Listing.UNKNOWN
+                ? listingOfPeers(options, seen, last, stored.get())
+                : listing)
             != Listing.NOT_NEW;
       } catch (Fault | IOException unasked) {
         return false;
@@ -189,9 +191,10 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
     }
   }
 
-  /// Asks where the other machines' backups have seen their members.
+  /// Asks where the other machines' backups have seen their members. Another cluster may have such
+  /// an address by now.
   private static Listing listingOfPeers(
-      ClientOptions options, LastSeenMember seen, List<Head> heads) throws IOException {
+      ClientOptions options, LastSeenMember seen, Head last, List<Head> heads) throws IOException {
     Network network = new SocketNetwork();
     List<String> urls =
         heads.stream()
@@ -200,6 +203,7 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
             .toList();
     return listingAmong(
         network.askPeerPorts(urls, options, _ -> {}).stream()
+            .filter(answer -> answer.cluster().id().value() == last.clusterId())
             .flatMap(answer -> answer.cluster().members().stream())
             .map(row -> new Listed(Peer.of(row), row.name()))
             .toList(),
