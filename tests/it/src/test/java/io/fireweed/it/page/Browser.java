@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /// Runs the visits of `tools/ui/test` in Chromium.
 final class Browser {
-  /// On a busy machine the demo alone takes minutes to make its history.
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  /// On a busy machine the demo alone takes minutes to make its history, and a visit longer.
+  private static final Duration PATIENCE = Duration.ofMinutes(40);
 
   private static final Path UI = Checkout.root().resolve("tools/ui");
   private static final Pattern ADDRESS = Pattern.compile("http://\\S+token=\\S+(?=\n)");

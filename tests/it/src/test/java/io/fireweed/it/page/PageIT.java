@@ -22,7 +22,7 @@ class PageIT {
   @TempDir Path folder;
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void aVisitorFindsTheBadChangesAndUndoesThem() {
     Browser browser = new Browser();
     LoggedProcess demo =

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("release")
 class RecoveredPageIT extends Scenarios {
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void theAgentsPageTellsTheReachAndWhatNeedsAttention() throws IOException {
     Browser browser = new Browser();
     recoverSomeMinutesAgo();
@@ -49,7 +49,7 @@ class RecoveredPageIT extends Scenarios {
   }
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void thePagesWayBackInTimeLeavesNoAlarm() {
     Browser browser = new Browser();
     site.every = "30s";

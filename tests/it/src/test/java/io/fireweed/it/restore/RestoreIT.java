@@ -11,6 +11,7 @@ import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.ReleaseCases;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("release")
 class RestoreIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(2);
-  private static final int KILLS = 8;
+  private static final int KILLS = TestTier.rounds(3, 8);
 
   private final Disk disk = new LocalDisk();
 

@@ -226,6 +226,7 @@ class PodsIT {
   }
 
   @Test
+  @Tag("soak")
   void aLostVolumeDoesNotCarryOutAPlanThatWasGivenUp() throws Exception {
     install(3);
     Files.copy(kit, release.identity);
@@ -350,6 +351,7 @@ class PodsIT {
   }
 
   @Test
+  @Tag("soak")
   void aSecondReleaseIsRefusedUntilTheClusterIsMovedThere() throws Exception {
     new LocalDisk().deleteTree(repository);
     release.scale(1);
