@@ -2,19 +2,18 @@ package io.fireweed.it.helm;
 
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.TestTier;
-import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What happens to a release over the years, on one node. Any etcd from 3.5.24 on will do.
 @Tag("chart")
 @Tag("release")
-@ResourceLock(MachineRoom.KUBERNETES)
+@Isolated
 class UpkeepIT extends ChartStory {
   @Test
   void theGuideHoldsOnARealNode() throws IOException {

@@ -3,7 +3,6 @@ package io.fireweed.it.kubeadm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.TestTier;
-import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,14 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// The [RealNodesStory] with the agent as a systemd unit. In the soak, its upgrade replaces
 /// upstream etcd with Fireweed's server. Before the unit, the DaemonSet runs for a while, so that
 /// the release tier need not boot these nodes twice.
 @Tag("kubeadm")
 @Tag("release")
-@ResourceLock(MachineRoom.KUBERNETES)
+@Isolated
 class AgentUnitIT {
   private static final String IMAGE = "localhost/fireweed/etcd:3.6.5-fireweed.1";
 

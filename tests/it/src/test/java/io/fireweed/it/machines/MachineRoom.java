@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 
 /// The machines of one test. They end with this object, or at the latest with this JVM.
 ///
+/// Each machine gets the processor time of five threads. Several of them starve the tests beside
+/// them, so such a test says `@Isolated`.
+///
 /// `-Dmachines.save=DIR` keeps their disks at the end, also after a failure, and
 /// `-Dmachines.load=DIR` starts from such disks. With `-Dmachines.keep=DIR` the machines live in
 /// that folder and go on running for the next test, until `MACHINES=DIR .ci/machines down`.
 public final class MachineRoom implements AutoCloseable {
-  /// For `@ResourceLock`: two cores bear one cluster of Kubernetes nodes beside the other tests.
-  public static final String KUBERNETES = "Kubernetes nodes";
-
   static final Duration PATIENCE = Duration.ofMinutes(15);
 
   private static final Optional<Path> KEPT =

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 
@@ -145,6 +146,7 @@ class MachinesIT {
     }
     SideBySide.run(
         scenarios,
+        CancellationToken.disabled(),
         (report, _) -> report.outcomes().forEach(outcome -> keep(outcome, Path.of(args[0]))));
     System.exit(0);
   }

@@ -12,10 +12,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// `docs/ansible.md` as typed.
 @Tag("rollout")
 @Tag("release")
+@Isolated
 class AnsibleIT {
   private static final String VAULT = "--vault-password-file vault-password";
   private static final String PROCESSES = "systemctl show -p InvocationID etcd fireweed-agent";

@@ -13,10 +13,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A new user follows the manual. The shared `/mnt` stands in for copying between the machines.
 @Tag("rollout")
 @Tag("release")
+@Isolated
 class ByHandIT {
   private static final String INSTALL = "apt-get install -y --no-remove ./fireweed_*.deb";
   private static final String WITH_KIT = "cd /mnt; export FIREWEED_IDENTITY=recovery-kit.txt; ";

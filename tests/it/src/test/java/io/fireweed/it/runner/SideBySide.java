@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
+import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.UniqueId;
@@ -43,7 +44,9 @@ public final class SideBySide implements TestExecutionListener {
 
   /// @param finished is told of a class as soon as its last test has ended, and how many are left
   public static void run(
-      LauncherDiscoveryRequestBuilder tests, ObjIntConsumer<ClassReport> finished)
+      LauncherDiscoveryRequestBuilder tests,
+      CancellationToken end,
+      ObjIntConsumer<ClassReport> finished)
       throws IOException {
     Properties settings = new Properties();
     try (Reader file = Files.newBufferedReader(Checkout.root().resolve("tests/junit.properties"))) {
@@ -54,7 +57,8 @@ public final class SideBySide implements TestExecutionListener {
       tests.configurationParameter(name, System.getProperty(name, settings.getProperty(name)));
     }
     SideBySide listener = new SideBySide(finished);
-    LauncherFactory.create().execute(tests.build(), listener);
+    LauncherFactory.create()
+        .execute(tests.forExecution().cancellationToken(end).listeners(listener).build());
     listener.requireNoneLost();
   }
 

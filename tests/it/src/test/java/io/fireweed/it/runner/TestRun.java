@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.discovery.ClassNameFilter;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -33,9 +34,9 @@ final class TestRun {
 
   private final Reports reports;
   private final PrintStream terminal;
+  private final CancellationToken interruption = CancellationToken.create();
   private final long beganNanos = System.nanoTime();
   private Duration lastShown = Duration.ZERO;
-  private volatile boolean isInterrupted;
 
   TestRun(Reports reports, PrintStream terminal) {
     this.reports = reports;
@@ -128,16 +129,17 @@ final class TestRun {
       terminal.println("going on after an interruption; " + done.size() + " classes have ended");
     }
     ClassNameFilter left = name -> FilterResult.includedIf(!done.contains(name));
-    SideBySide.run(tests.filters(left), this::keep);
+    SideBySide.run(tests.filters(left), interruption, this::keep);
   }
 
-  /// The signal also ends the members of the running tests, whose failures then mean nothing.
+  /// Starts no further test. The signal also ends the members of the running tests, whose failures
+  /// then mean nothing.
   void interrupt() {
-    isInterrupted = true;
+    interruption.cancel();
   }
 
   private void keep(ClassReport report, int leftCount) {
-    if (isInterrupted) {
+    if (interruption.isCancellationRequested()) {
       return;
     }
     reports.add(report);
